@@ -3,11 +3,13 @@
 import { readdirSync, readFileSync } from "node:fs";
 import { join } from "node:path";
 import { parseArgs } from "node:util";
-import { printable } from "../dist/bytes.js";
+import { asWritten, attempt, printable } from "../dist/bytes.js";
 import { parseFingerprint } from "../dist/code.js";
 import { useEquation, useLadder } from "../dist/ed25519.js";
+import { parseCheckpoint } from "../dist/note.js";
 import { causeOf, EXIT, Problem, recount } from "../dist/recount/index.js";
 import { nativeEd25519Verify, nativeX25519 } from "./equation.mjs";
+import { withProgress } from "./progress.mjs";
 
 const USAGE = "recount.mjs ARCHIVE [RESULTS.json...] --fingerprint CODE";
 const HELP = `Derive the results from the signed records of the log, and compare the published ones with them
@@ -74,7 +76,9 @@ function run() {
   };
   useEquation(nativeEd25519Verify);
   useLadder(nativeX25519);
-  return recount(folder, results.map(readResults), pinned);
+  // This size is only shown. The recount verifies the checkpoint, and says what is wrong with it.
+  const size = attempt(() => Number(parseCheckpoint(asWritten(folder.read("checkpoint"))).checkpoint.size)) ?? 0;
+  return withProgress("recounting", size, "records", () => recount(folder, results.map(readResults), pinned));
 }
 
 try {

@@ -1,8 +1,10 @@
 // The recount, on small nights that recount/record.sh has recorded.
 import assert from "node:assert/strict";
-import { spawnSync } from "node:child_process";
-import { readdirSync, readFileSync } from "node:fs";
-import { basename } from "node:path";
+import { execFileSync, spawn, spawnSync } from "node:child_process";
+import { once } from "node:events";
+import { mkdtempDisposableSync, readdirSync, readFileSync, writeFileSync } from "node:fs";
+import { tmpdir } from "node:os";
+import { basename, join } from "node:path";
 import { test } from "node:test";
 import { fileURLToPath } from "node:url";
 import { fromUtf8, parseFingerprint, utf8 } from "../dist/index.js";
@@ -394,6 +396,24 @@ test("Records refuses leaves that the listed keys have not signed, even if the n
 test("entriesPath follows tlog-tiles", () => {
   const paths = [entriesPath(6, 239), entriesPath(1234067, 256)];
   assert.deepEqual(paths, ["tile/entries/006.p/239", "tile/entries/x001/x234/067"]);
+});
+
+test("recount.mjs shows progress on standard error while it recounts a long log", { timeout: 60_000 }, async (t) => {
+  const archive = mkdtempDisposableSync(join(tmpdir(), "recount-"));
+  t.after(() => archive.remove());
+  const checkpoint = readFileSync(at("caucus/archive/checkpoint"), "utf8");
+  writeFileSync(join(archive.path, "checkpoint"), checkpoint.replace("\n32\n", "\n100\n"));
+  // Reading a named pipe keeps the recount busy until the test writes to it.
+  const results = join(archive.path, "results.json");
+  execFileSync("mkfifo", [results]);
+  const words = [archive.path, results, "--fingerprint", fingerprint("caucus")];
+  const child = spawn(process.execPath, [at("../../bin/recount.mjs"), ...words]);
+  t.after(() => child.kill());
+  const [line] = await once(child.stderr, "data");
+  assert.match(String(line), /^recounting 100 records: \d+ s so far\n/);
+  writeFileSync(results, "{}");
+  const [exit] = await once(child, "exit");
+  assert.equal(exit, 2);
 });
 
 test("recount.mjs confirms a night, and gives a cause and a remedy for each wrong input", () => {
