@@ -15,13 +15,15 @@ use clap::{Args, Subcommand};
 use cluster_client::form::{self, FormError, ReceiptForm};
 use cluster_client::text_repair::repair_text;
 use cluster_client::verify_receipt;
-use receipt::{CheckResult, Leaf, Receipt, ShortCode, UnverifiedReceipt, Verdict, Verification};
+use receipt::{CheckResult, Leaf, Receipt, UnverifiedReceipt, Verdict};
 use serde::Serialize;
 
-use self::plain_words::subject;
+use self::plain_words::{CheckedReceipt, subject};
 use crate::cli::block_on;
 use crate::cli::shared::args::BundleFlags;
-use crate::cli::shared::{CliError, CliResult, Exit, Joined, Output, describe, file_io, trust};
+use crate::cli::shared::{
+    CliError, CliResult, Exit, Joined, Output, Progress, describe, file_io, trust,
+};
 
 /// Verify, show, convert, fetch and print receipts.
 #[derive(Debug, Subcommand)]
@@ -152,20 +154,34 @@ impl VerifyReceipts {
         self.trust.warn_if_short_fingerprint(output);
         let election = &trust::open_bundle(&self.trust)?.election;
         let note = self.note.as_deref().map(read_note).transpose()?;
-        let verify_file = |file: &PathBuf| {
+        let verify_file = |file: &Path| -> CliResult<ReceiptVerdict> {
             let bytes = file_io::read(file)?;
             let result = ReceiptForm::read(&bytes).and_then(|parsed| {
-                let verification = match &parsed {
-                    ReceiptForm::Whole(receipt) => receipt.verify(election),
-                    ReceiptForm::Compact(compact) => compact.verify(election, note.as_deref())?,
+                let (verification, entry) = match &parsed {
+                    ReceiptForm::Whole(receipt) => {
+                        (receipt.verify(election), Some(receipt.entry()))
+                    }
+                    ReceiptForm::Compact(compact) => {
+                        (compact.verify(election, note.as_deref())?, note.as_deref())
+                    }
                 };
-                let code = parsed.short_code();
-                Ok(ReceiptVerdict::new(file, code, &verification, election))
+                let checked = CheckedReceipt {
+                    verification: &verification,
+                    code: parsed.short_code(),
+                    entry,
+                    election,
+                };
+                Ok(ReceiptVerdict::new(file, &checked))
             });
             Ok(result.unwrap_or_else(|error| ReceiptVerdict::unreadable(file, &bytes, &error)))
         };
-        let receipts = self.files.iter().map(verify_file);
-        let receipts = receipts.collect::<CliResult<Vec<_>>>()?;
+        let progress = Progress::start(output, "verifying", self.files.len(), "receipts");
+        let mut receipts = Vec::new();
+        for file in &self.files {
+            receipts.push(verify_file(file)?);
+            progress.set_done(receipts.len());
+        }
+        drop(progress);
         let exits = receipts.iter().map(|it| it.exit);
         let exit = Exit::most_urgent(&[Exit::Invalid, Exit::CannotVerify], exits);
         let verdicts = ReceiptVerdicts {
@@ -184,12 +200,8 @@ impl VerifyReceipts {
 }
 
 impl ReceiptVerdict {
-    fn new(
-        file: &Path,
-        code: ShortCode,
-        verification: &Verification,
-        election: &receipt::Election,
-    ) -> ReceiptVerdict {
+    fn new(file: &Path, checked: &CheckedReceipt<'_>) -> ReceiptVerdict {
+        let verification = checked.verification;
         let (verdict, exit) = match &verification.verdict {
             Verdict::Recorded(_) | Verdict::RecordedHashOnly(_) => ("recorded", Exit::Done),
             Verdict::TooFewCosigners { .. } => ("not_yet_witnessed", Exit::CannotVerify),
@@ -200,14 +212,8 @@ impl ReceiptVerdict {
             Verdict::Invalid(_) => ("invalid", Exit::Invalid),
         };
         let leaf = verification.receipt().map(Receipt::leaf);
-        // If a receipt is not valid or was lost, the details of the log are what people must pass on.
-        let valid = verification.receipt();
-        let valid = valid.filter(|it| it.lost_in_recovery().is_none());
-        let check_row = |check: &receipt::Check| {
-            let plain_check =
-                valid.and_then(|it| plain_words::passed_check_text(check, it, election));
-            CheckRow::new(check, plain_check.as_deref())
-        };
+        let check_row =
+            |check: &receipt::Check| CheckRow::new(check, checked.check_text(check).as_deref());
         let result = ReceiptVerdict {
             file: file.display().to_string(),
             verdict,
@@ -216,8 +222,8 @@ impl ReceiptVerdict {
             ignored: verification.ignored_lines.clone(),
             unit: leaf.and_then(Leaf::unit).map(ToString::to_string),
             exit,
-            figure_lines: leaf.map_or_default(|leaf| figures_text(leaf, election)),
-            plain_sentence: valid.map(|it| plain_words::verdict(it, election)),
+            figure_lines: leaf.map_or_default(|leaf| figures_text(leaf, checked.election)),
+            plain_sentence: checked.verdict_text(),
             ..ReceiptVerdict::default()
         };
         let (index, level, signers, lost) = match &verification.verdict {
@@ -239,7 +245,7 @@ impl ReceiptVerdict {
         };
         ReceiptVerdict {
             leaf_index: Some(index.get()),
-            code: Some(code.to_string()),
+            code: Some(checked.code.to_string()),
             level: Some(level.to_string()),
             lost: lost.is_some(),
             signers: signers.iter().map(|item| item.id.to_string()).collect(),
