@@ -96,7 +96,7 @@ pub fn draft(
 pub(super) fn check_roster_fit(roster: &Roster, rules: &ElectionRules) -> Result<(), Error> {
     if let Some(unit) = roster.unit_without_pool(rules) {
         let id = &unit.id;
-        let what = format!("unit `{id}` belongs to a pool that the rules do not have");
+        let what = format!("precinct `{id}` belongs to a pool that the rules do not have");
         return Err(Error::BadInput(what));
     }
     roster
@@ -224,7 +224,7 @@ fn check_roll(parts: &ManifestParts) -> Result<(), Error> {
     let mut keys_seen = BTreeSet::new();
     for (unit, slot, vkey) in parts.roll.keys() {
         let name = format!("{}/{unit}/{slot}", parts.election);
-        let key_error = |why: &str| roll_error(&format!("unit `{unit}`, slot {slot}: {why}"));
+        let key_error = |why: &str| roll_error(&format!("precinct `{unit}`, slot {slot}: {why}"));
         let key = VerifierKey::parse(vkey).map_err(|error| key_error(&error.to_string()))?;
         if key.name().as_str() != name {
             return Err(key_error(&format!("the key must be named `{name}`")));
@@ -236,7 +236,7 @@ fn check_roll(parts: &ManifestParts) -> Result<(), Error> {
     let key_units = parts.roll.keys().map(|(unit, ..)| unit);
     let mut roll_units = key_units.chain(parts.roll.vouchers().map(|(unit, _)| unit));
     match roll_units.find(|unit| parts.roster.unit(unit).is_none()) {
-        Some(unit) => Err(roll_error(&format!("the roster has no unit `{unit}`"))),
+        Some(unit) => Err(roll_error(&format!("the roster has no precinct `{unit}`"))),
         None => Ok(()),
     }
 }

@@ -84,7 +84,7 @@ pub fn check_size(rules: &ElectionRules) -> Result<(), Error> {
     Err(Error::BadInput(
         match (1..columns).rev().find(fits_columns) {
             Some(max_columns) if rules.award().is_none() => format!(
-                "a sheet of {groups} groups with {columns} columns would not fit into a note; with these groups {max_columns} columns fit"
+                "a sheet of {groups} candidates with {columns} columns would not fit into a note; with these candidates {max_columns} columns fit"
             ),
             Some(_) | None => format!(
                 "the largest possible sheet would have {bytes} bytes and {lines} lines; a note has at most {} and {}",
@@ -193,7 +193,7 @@ mod tests {
     fn thirty_candidates_have_four_columns_and_no_more_than_fit() {
         check_size(&rules(4)).unwrap();
         let error = check_size(&rules(8)).unwrap_err().to_string();
-        let (_, max_columns) = error.split_once("with these groups ").unwrap();
+        let (_, max_columns) = error.split_once("with these candidates ").unwrap();
         let max_columns: usize = max_columns.split(' ').next().unwrap().parse().unwrap();
         assert!((4..8).contains(&max_columns), "{error}");
         check_size(&rules(max_columns)).unwrap();
