@@ -94,13 +94,7 @@ async fn handle(port: &PortKind, id: HeaderValue, request: Request, next: Next) 
         }
         Err(rejection) => Err(rejection),
     };
-    let mut response = result.unwrap_or_else(|rejection| {
-        if is_grpc {
-            Status::from(rejection).into_http()
-        } else {
-            Problem::from(rejection).into_response()
-        }
-    });
+    let mut response = result.unwrap_or_else(|reason| rejection_response(reason, &policy, is_grpc));
     if let (PortKind::Api(_, _, redirector, _), Some(visit)) = (port, visit)
         && response.status() == StatusCode::SERVICE_UNAVAILABLE
         && !is_current(core)
@@ -125,6 +119,15 @@ async fn handle(port: &PortKind, id: HeaderValue, request: Request, next: Next) 
         cross_origin::allow_origin(&origin, headers);
     }
     response
+}
+
+fn rejection_response(reason: CallError, policy: &CallPolicy, is_grpc: bool) -> Response {
+    let problem = Problem::of_call(reason, policy.request_body);
+    if is_grpc {
+        Status::from(problem).into_http()
+    } else {
+        problem.into_response()
+    }
 }
 
 async fn call_service(

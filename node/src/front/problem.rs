@@ -21,6 +21,7 @@ use axum::response::{IntoResponse, Response};
 use proto::embargo::{self, EmbargoNotice};
 use tonic::{Code, Status};
 
+use super::policy::RequestBody;
 use super::response::build;
 use super::{CallError, SHORT_RETRY, retry_after};
 use crate::ReadError;
@@ -97,6 +98,16 @@ impl Problem {
 
     pub(crate) fn internal(message: impl Into<String>) -> Self {
         Self::new(StatusCode::INTERNAL_SERVER_ERROR, message)
+    }
+
+    /// The problem of a call to a route that accepts such a body. If the request is too large, it names the limit.
+    pub(super) fn of_call(reason: CallError, accepted: RequestBody) -> Self {
+        let is_too_large = reason == CallError::TooLarge;
+        let mut problem = Self::from(reason);
+        if is_too_large && let RequestBody::UpToBytes(max_bytes) = accepted {
+            problem.message = format!("{}; the limit is {max_bytes} bytes", problem.message);
+        }
+        problem
     }
 
     /// Gives gRPC another code than the one that follows from the status.
@@ -274,6 +285,16 @@ mod tests {
         let answer = Problem::not_found("nothing").into_response();
         assert_eq!(answer.headers().get(header::RETRY_AFTER), None);
         assert_eq!(answer.headers().get(LEADER), None);
+    }
+
+    #[test]
+    fn of_call_names_the_limit_only_if_the_request_is_too_large() {
+        let message = |reason| Problem::of_call(reason, RequestBody::UpToBytes(16_384)).message;
+        assert_eq!(
+            message(CallError::TooLarge),
+            "the request is too large or was interrupted; the limit is 16384 bytes"
+        );
+        assert!(!message(CallError::TimedOut).contains("16384"));
     }
 
     #[test]
