@@ -3,6 +3,7 @@
 mod chairs;
 pub mod offers;
 mod reported_images;
+pub mod restore;
 mod session;
 mod staff;
 

@@ -3,7 +3,7 @@
 use std::collections::{BTreeMap, BTreeSet};
 use std::path::{Path, PathBuf};
 
-use admin::desks::{DeskClient, DeskError};
+use admin::desks::restore::{resend_lists, restore_photographs};
 use clap::{ArgGroup, Args};
 use files::whole::{Access, Unfinished};
 use headquarters::{
@@ -12,14 +12,12 @@ use headquarters::{
 use import::people::role_name;
 use receipt::{Election, Fingerprint};
 use serde::Serialize;
-use tlog::{Hash, b64, sha256};
 
-use super::desk_failure;
 use super::uploader::Uploader;
 use crate::cli::shared::output::ask_text;
 use crate::cli::shared::{
     CliError, CliResult, Joined, NetworkAndBundleFlags, OrFail, OutboxFolder, Output, ReadKeyFlag,
-    file_io, table, warn,
+    file_io, table,
 };
 
 /// Restore cards and photographs after `tally recover start`.
@@ -77,7 +75,8 @@ impl RestoreData {
             let lists = read_lists(&self.lists)?;
             let lost_cards = self.lost_cards(output, &lists)?;
             let desks = self.remote.network.desk_client()?;
-            counts.lists = resend_lists(&desks, lists, &lost_cards).await?;
+            let notes = lists.into_iter().map(|list| list.note).collect();
+            counts.lists = resend_lists(&desks, notes, &lost_cards, output).await?;
         }
         if let (Some(images), Some(card)) = (&self.images, &self.card_file) {
             let connections = self.reader.connect(output, &self.remote.network)?;
@@ -86,7 +85,18 @@ impl RestoreData {
             let read = || file_io::read_text(&hashes_file);
             let reported_hashes = hashes_file.is_file().then(read);
             let reported_hashes = reported_hashes.transpose()?.unwrap_or_default();
-            restore_photographs(&uploader, images, &reported_hashes, &mut counts).await?;
+            let is_reported = |image: &str| {
+                uploader.has_report_with_image(image)
+                    || reported_hashes.lines().any(|line| line == image)
+            };
+            let announce = async |name: &str, bytes: &[u8]| {
+                let item = DeskAction::Mail(restored_mail(name, bytes));
+                uploader.send_action(item).await
+            };
+            let photographs =
+                restore_photographs(&uploader.desks, images, is_reported, announce, output).await?;
+            counts.photographs = photographs.restored;
+            counts.known = photographs.known;
         }
         output.print_result("tally.headquarters-restored/v1", &counts, || {
             format!(
@@ -178,65 +188,6 @@ fn read_lists(list_files: &[PathBuf]) -> CliResult<Vec<SavedList>> {
         }
     }
     Ok(lists)
-}
-
-/// Sends saved lists again. Returns how many the nodes accepted.
-async fn resend_lists(
-    desks: &DeskClient,
-    lists: Vec<SavedList>,
-    lost_cards: &[PersonNumber],
-) -> CliResult<usize> {
-    let mut count = 0_usize;
-    for SavedList { note, .. } in lists {
-        let lost = lost_cards.to_vec();
-        let request = DeskRequest::RestoreStaff { note, lost };
-        match desks.ask(None, &request).await {
-            Ok(_) => count = count.saturating_add(1),
-            // The nodes have a newer list, for example because the command ran before.
-            Err(error @ DeskError::Refused { .. }) => warn(&format!("a list was skipped: {error}")),
-            Err(error) => return Err(desk_failure("the cards do not work yet", &error)),
-        }
-    }
-    Ok(count)
-}
-
-/// Puts every new photograph of a folder into the queue. Each line of `reported_hashes` names one whose sheet is in the log.
-async fn restore_photographs(
-    uploader: &Uploader,
-    folder: &Path,
-    reported_hashes: &str,
-    counts: &mut RestoreCounts,
-) -> CliResult<()> {
-    let mut names: Vec<String> = std::fs::read_dir(folder)
-        .or_unreadable(folder)?
-        .filter_map(|entry| entry.ok()?.file_name().into_string().ok())
-        .collect();
-    names.sort();
-    for name in names {
-        let Some(hash) = Hash::from_hex(&name) else {
-            continue;
-        };
-        let failure =
-            |error: DeskError| desk_failure("headquarters did not accept a photograph", &error);
-        let image = b64::encode_hash(&hash);
-        let is_known = uploader.has_report_with_image(&image)
-            || reported_hashes.lines().any(|line| line == image)
-            || uploader.desks.has_image(&hash).await.map_err(failure)?;
-        if is_known {
-            counts.known = counts.known.saturating_add(1);
-            continue;
-        }
-        let bytes = std::fs::read(folder.join(&name)).or_unreadable(folder)?;
-        if sha256(&bytes) != hash {
-            warn(&format!("`{name}` is damaged and was skipped"));
-            continue;
-        }
-        let item = DeskAction::Mail(restored_mail(&name, &bytes));
-        uploader.send_action(item).await.map_err(failure)?;
-        uploader.desks.send_image(&bytes).await.map_err(failure)?;
-        counts.photographs = counts.photographs.saturating_add(1);
-    }
-    Ok(())
 }
 
 /// The item for a photograph whose sender and precinct are unknown.
