@@ -57,7 +57,6 @@ pub struct FinalLog {
     pub roots: Vec<Vec<u8>>,
 }
 
-/// The checker's answer.
 #[derive(Clone, Debug, PartialEq, Eq)]
 pub enum Verdict {
     /// The history is linearizable. The number is the count of operations that were checked.

@@ -67,7 +67,6 @@ pub struct LoadProgress {
 }
 
 impl LoadProgress {
-    /// Receipts so far.
     pub fn receipt_count(&self) -> usize {
         self.receipts().len()
     }

@@ -14,7 +14,6 @@ const TICKS_PER_SECOND: u32 = 100;
 pub struct Usage {
     /// Processor time, including the kernel's work for the process.
     pub cpu_time: Duration,
-    /// Memory in RAM.
     pub resident_kib: u64,
 }
 

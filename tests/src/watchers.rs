@@ -123,7 +123,6 @@ impl Watchers {
         Ok(())
     }
 
-    /// Starts it again.
     pub fn resume(&mut self, node: u64) -> anyhow::Result<()> {
         self.start_canary(node)?;
         self.machines

@@ -34,7 +34,6 @@ use crate::night::fixture::LedgerNight;
 /// How a node answers its callers.
 #[derive(Debug, Clone)]
 pub(crate) enum NodeBehaviour {
-    /// Correctly.
     Honest,
     /// Answers every note with this receipt.
     SameReceipt(Vec<u8>),

@@ -152,7 +152,6 @@ pub const fn silent_while_neighbours_report(reported: u64, units: u64) -> bool {
 #[derive(Debug, Clone, PartialEq, Eq)]
 pub struct Difference {
     pub cell: Cell,
-    /// The head's figure.
     pub head_figure: u64,
     pub other_figure: u64,
 }

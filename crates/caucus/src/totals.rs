@@ -22,7 +22,6 @@ use crate::worksheet::Worksheet;
 /// The sums of one county's precincts. A county without a counted precinct has none.
 #[derive(Debug, Clone, Default, PartialEq, Eq)]
 pub struct CountyTotal {
-    /// Precincts counted.
     pub unit_count: u64,
     /// Sums by group, in the order of the rules, see [`SumRow`].
     pub group_sums: Vec<SumRow>,
@@ -51,7 +50,6 @@ pub struct PoolWeight {
 /// The sums of all precincts of a district, or of the contest.
 #[derive(Debug, Clone, Default, PartialEq, Eq)]
 pub struct PrecinctsTotal {
-    /// Precincts counted.
     pub unit_count: u64,
     /// Sums by group, in the order of the rules, with their worth over the scale.
     pub group_sums: Vec<(SumRow, ScaledScore)>,

@@ -107,7 +107,6 @@ impl MailServer {
         lock(&self.state).failure = Some((command.to_owned(), failure));
     }
 
-    /// Ends the failures.
     pub fn stop_failing(&self) {
         lock(&self.state).failure = None;
     }

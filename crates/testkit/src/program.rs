@@ -98,9 +98,7 @@ impl Program {
 pub struct ProgramOutput {
     command: String,
     pub code: i32,
-    /// The standard output.
     pub stdout: String,
-    /// The standard error.
     pub stderr: String,
     /// The last line of the standard output, or null if that line is not JSON.
     pub json: Value,

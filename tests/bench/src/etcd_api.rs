@@ -48,7 +48,6 @@ pub(super) struct StatusResponse {
     pub(super) raft_term: u64,
 }
 
-/// Writes a value.
 pub(super) async fn put(channel: Channel, request: PutRequest) -> Result<PutResponse, Status> {
     call(channel, "/etcdserverpb.KV/Put", request).await
 }

@@ -56,13 +56,11 @@ impl Link {
 /// Packet counts, over all links.
 #[derive(Debug, Default, Clone, Copy, PartialEq, Eq)]
 pub struct PacketCounts {
-    /// Delivered.
     pub delivered: u64,
     /// Dropped on purpose.
     pub dropped: u64,
     /// Delivered after a delay.
     pub delayed: u64,
-    /// Delivered twice.
     pub duplicated: u64,
 }
 

@@ -73,7 +73,6 @@ pub struct Item {
     /// How many of the chair's questions its holder was given. `None` unless more have come since.
     #[serde(default, skip_serializing_if = "Option::is_none")]
     pub seen_questions: Option<usize>,
-    /// The outcome.
     #[serde(default)]
     pub end: Option<EndRecord>,
 }
@@ -317,7 +316,6 @@ pub enum Ending {
 
 #[derive(Debug, Clone, PartialEq, Eq, Serialize, Deserialize)]
 pub struct EndRecord {
-    /// The outcome.
     pub how: Ending,
     /// The person who ended it. None if the chair withdrew it.
     pub by: Option<PersonNumber>,

@@ -87,7 +87,6 @@ pub(crate) enum Action {
     Close,
 }
 
-/// A reviewer's decision.
 #[derive(Debug, Clone, Copy)]
 pub(crate) enum ReviewChoice {
     AcceptAll,

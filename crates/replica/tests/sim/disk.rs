@@ -225,7 +225,6 @@ impl SimDisk {
         self.lock().failed_fsyncs
     }
 
-    /// Deletes everything.
     pub fn wipe(&self) {
         let mut data = self.lock();
         data.log = Contents::default();

@@ -12,7 +12,6 @@ const SECTOR: usize = 512;
 /// What a power cut leaves of the data that was not durable.
 #[derive(Debug, Clone, Copy, PartialEq, Eq)]
 pub(crate) enum SurvivingData {
-    /// Nothing.
     Nothing,
     /// The first half of each file's changes, and all names.
     Prefix,

@@ -5,7 +5,6 @@ use std::path::PathBuf;
 /// One action of a process.
 #[derive(Debug)]
 pub(crate) enum Record {
-    /// A new file.
     Created(PathBuf),
     /// Bytes at an offset.
     Written(PathBuf, usize, Vec<u8>),
@@ -13,7 +12,6 @@ pub(crate) enum Record {
     Resized(PathBuf, usize),
     /// A file with a new name.
     Renamed(PathBuf, PathBuf),
-    /// A deleted name.
     Unlinked(PathBuf),
     /// A file or directory made durable.
     Synced(PathBuf),
