@@ -6,7 +6,9 @@ use std::cmp::Reverse;
 use std::collections::BTreeMap;
 use std::path::PathBuf;
 
-use caucus::{ElectionRules, FindingCode, ResultRow, Results, Score, Severity, SheetRules, Sum};
+use caucus::{
+    ElectionRules, FindingCode, Group, ResultRow, Results, Score, Severity, SheetRules, Sum,
+};
 use clap::Args;
 use files::whole::folder_of;
 use serde::Serialize;
@@ -18,7 +20,7 @@ use spreadsheet::past_results::{
 
 use super::results::contest_totals;
 use crate::cli::shared::{
-    CliError, CliResult, Exit, Joined, OrFail, Output, causes, describe, file_io, table, warn,
+    CliError, CliResult, Exit, Joined, OrFail, Output, causes, file_io, table, warn,
 };
 
 /// Check a published release against the rules: contradictions, awards, totals.
@@ -39,8 +41,8 @@ columns, of which those in brackets are optional:
 
 Rows of totals are left out. Warnings name them, and all turnout that matches no precinct.
 
-Contradictions are counted as in the published analysis of 2020: alignment by precinct, the others
-by unit. The contradictions of satellites are listed separately.
+Contradictions are counted as in the published analysis of 2020: alignment only in regular
+precincts, the others also in satellites. The contradictions of satellites are listed separately.
 
 Examples:
   tally audit --release iowa2020/snapshots/06_2020-02-08_100pct.csv
@@ -59,7 +61,7 @@ pub(crate) struct Audit {
     /// The contest to audit, if a file of votes has several in its column `office`.
     #[arg(long, value_name = "NAME")]
     office: Option<String>,
-    /// Also list the units that each finding is about.
+    /// Also list the precincts that each finding is about.
     #[arg(long)]
     units: bool,
 }
@@ -184,11 +186,14 @@ impl Audit {
             of: rate.total,
         };
         let awards = &audit.reproduced_awards;
+        let seats = national_seats(rules, audit).into_iter();
         AuditJson {
             any_error: audit.error_units().len(),
             any_error_with_satellites_beside: audit.error_units_with_satellites().len(),
             findings: counts.collect(),
-            national_delegates: national_seats(rules, audit).into_iter().collect(),
+            national_delegates: seats
+                .map(|(group, seats)| (group.id.to_string(), seats))
+                .collect(),
             not_seen: undetectable.collect(),
             release: &audit.name,
             reproduction: BTreeMap::from([
@@ -256,7 +261,7 @@ fn totals(rules: &SheetRules, audit: &AuditResult) -> Option<Totals> {
 }
 
 /// The groups that win national delegates with these figures, and how many; the most first.
-fn national_seats(rules: &ElectionRules, audit: &AuditResult) -> Vec<(String, u64)> {
+fn national_seats<'r>(rules: &'r ElectionRules, audit: &AuditResult) -> Vec<(&'r Group, u64)> {
     if audit.equivalents == Equivalents::Absent {
         return Vec::new();
     }
@@ -266,11 +271,11 @@ fn national_seats(rules: &ElectionRules, audit: &AuditResult) -> Vec<(String, u6
         return Vec::new();
     };
     let groups = rules.groups().iter();
-    let mut delegates: Vec<(String, u64)> = groups
-        .map(|group| (group.id.to_string(), national.seats_of(&group.id).get()))
+    let mut delegates: Vec<(&Group, u64)> = groups
+        .map(|group| (group, national.seats_of(&group.id).get()))
         .filter(|(_, seats)| *seats > 0)
         .collect();
-    delegates.sort_by_key(|(id, seats)| (Reverse(*seats), id.clone()));
+    delegates.sort_by_key(|&(group, seats)| (Reverse(seats), group.id.as_str()));
     delegates
 }
 
@@ -286,13 +291,14 @@ fn audit_text(audit: &AuditResult, rules: &ElectionRules, show_all: bool) -> Str
         total: audit.shown_units.matching,
     };
     let mut heading = vec![
-        format!("{}: {} units", audit.name, audit.shown_units),
+        format!("{}: {} precincts", audit.name, audit.shown_units),
         format!("  with an error           {}", share(errors)),
     ];
     match audit.equivalents {
         Equivalents::Present => {
             let seats = national_seats(rules, audit);
-            let seats = seats.iter().map(|(id, seats)| format!("{id} {seats}"));
+            let seats = seats.iter();
+            let seats = seats.map(|(group, seats)| format!("{} {seats}", group.name));
             heading.extend([
                 format!(
                     "  awards by the rules     {} of clean precincts, {} of all",
@@ -322,7 +328,7 @@ fn audit_text(audit: &AuditResult, rules: &ElectionRules, show_all: bool) -> Str
 fn totals_table(rules: &SheetRules, results: &Results, equivalents: Equivalents) -> String {
     let mut rows: Vec<&ResultRow> = results.statewide.iter().collect();
     rows.sort_by(|one, other| other.sde.cmp(&one.sde));
-    contest_totals(rules, rows, equivalents, |it| describe::group(rules, it))
+    contest_totals(rules, rows, equivalents)
 }
 
 /// The codes with findings, the most serious first, then the most frequent.

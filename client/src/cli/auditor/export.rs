@@ -285,8 +285,7 @@ async fn download(
         let source = agreement_text(&agreement, &majority_answer.node);
         (majority_answer.answer, Some(agreement), source)
     };
-    let size = files.first().map_or(0, |(head, _)| head.tree_size);
-    let provenance = format!("results at {size} leaves, {source}");
+    let provenance = format!("published results, {source}");
     Ok((files, agreement, provenance))
 }
 

@@ -32,7 +32,7 @@ const CAUCUS_START: u64 = 1_580_776_200;
 /// Replay a past night's releases. For a list of precincts use `tally election import`.
 #[derive(Debug, Args)]
 #[command(after_help = "\
-Each release adds units; the command compares the results after it with the published ones. The
+Each release adds precincts; the command compares the results after it with the published ones. The
 generated release at the end has every act that can change a figure, in an order that --seed
 determines:
 corrections, rivals, reviews, voids, recanvass and recount, keys, the roster, publication and the
@@ -343,7 +343,7 @@ impl ReplayReport {
             table(header.split(','), rows.chain([last_row])),
             format!("the generated release\n{}", acts.joined("\n")),
             format!("under review at the end because of\n{reasons}"),
-            contest_totals(rules, totals, Equivalents::Present, ToString::to_string),
+            contest_totals(rules, totals, Equivalents::Present),
         ];
         let differences = self.releases.iter().flat_map(|it| &it.differences);
         let differences: Vec<&str> = differences.map(String::as_str).collect();
@@ -357,7 +357,9 @@ impl ReplayReport {
             } else {
                 "OTHER totals than in memory"
             };
-            format!("{receipts} notes have their receipts; the cluster's log has {totals}")
+            format!(
+                "{receipts} reports and acts have their receipts; the cluster's log has {totals}"
+            )
         }));
         sections.join("\n\n")
     }

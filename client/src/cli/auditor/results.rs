@@ -3,7 +3,7 @@
 use std::cmp::Reverse;
 use std::collections::BTreeMap;
 
-use caucus::{GroupId, ResultRow, SheetRules, count_with_noun};
+use caucus::{ResultRow, SheetRules, count_with_noun};
 use clap::Args;
 use cluster_client::agreement::Agreement;
 use cluster_client::connection::Connections;
@@ -397,13 +397,11 @@ fn totals_table(
     table(header, reported.iter().map(row))
 }
 
-/// The table of a contest: people or votes, and the result that ranks the groups, if it is known. `name` returns the
-/// name of a group.
+/// The table of a contest: people or votes, and the result that ranks the candidates, if it is known.
 pub(crate) fn contest_totals<'r>(
     rules: &SheetRules,
     rows: impl IntoIterator<Item = &'r ResultRow>,
     equivalents: Equivalents,
-    name: impl Fn(&GroupId) -> String,
 ) -> String {
     let form = rules.form();
     // The delegates are not added up, because their worth differs between counties.
@@ -414,7 +412,9 @@ pub(crate) fn contest_totals<'r>(
     let award = rules.award();
     let result_text = award.map_or("result", |_| "state delegate equivalents");
     let header = columns.iter().map(|(_, column)| column.name.as_str());
-    let header = std::iter::once("group").chain(header).chain([result_text]);
+    let header = std::iter::once("candidate")
+        .chain(header)
+        .chain([result_text]);
     let rows = rows.into_iter().filter_map(|row| {
         let number = |(index, _): &(usize, _)| row.numbers.get(*index).copied().unwrap_or(0);
         let numbers = columns.iter().map(|column| number(column).to_string());
@@ -422,7 +422,7 @@ pub(crate) fn contest_totals<'r>(
             Equivalents::Present => row.sde.decimal(award.map_or(0, |_| 4)),
             Equivalents::Absent => "-".to_owned(),
         };
-        let name = name(row.group.as_ref()?);
+        let name = describe::group(rules, row.group.as_ref()?);
         let cells = std::iter::once(name).chain(numbers);
         Some(cells.chain([result_text]).collect::<Vec<_>>())
     });

@@ -45,7 +45,7 @@ pub(crate) struct Monitor {
     /// A witness to ask for its newest checkpoint. Repeat it for each.
     #[arg(long, value_name = "URL")]
     witness: Vec<String>,
-    /// Report only new leaves of this unit. Repeat it for each.
+    /// Report only new leaves of this precinct. Repeat it for each.
     #[arg(long, value_name = "UNIT", value_parser = UnitId::parse)]
     unit: Vec<UnitId>,
     /// Report only new leaves of this county's precincts. Repeat it for each.

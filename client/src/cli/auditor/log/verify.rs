@@ -192,7 +192,7 @@ impl Verdict {
         let mut tables = Vec::new();
         for part in rules.contests_in_order() {
             let rows = rows_of(log, part);
-            let mut table = contest_totals(part, &rows, Equivalents::Present, ToString::to_string);
+            let mut table = contest_totals(part, &rows, Equivalents::Present);
             if let Some(contest) = part.contest_heading() {
                 table = format!("\n{} ({})\n{table}", contest.name, contest.id);
                 contests.push(ContestJson {
