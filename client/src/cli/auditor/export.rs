@@ -1,6 +1,5 @@
 //! `tally export`, `tally check-export` and `tally feed`: results in formats for other programs.
 
-use std::convert::Infallible;
 use std::io::IsTerminal as _;
 use std::path::{Path, PathBuf};
 use std::time::Duration;
@@ -154,9 +153,10 @@ impl ExportResults {
             contest: self.contest.id(),
             all_contests: self.all_contests,
         };
+        let mut fetch = Box::pin(download(&connections, &request));
         let (downloads, agreement, provenance) = tokio::select! {
-            answer = Box::pin(download(&connections, &request)) => answer?,
-            never = Box::pin(show_progress(output, &connections)) => match never {},
+            answer = &mut fetch => answer?,
+            _progress = Box::pin(start_progress(output, &connections)) => fetch.await?,
         };
         for file in &downloads {
             self.check(output, file)?;
@@ -292,13 +292,12 @@ async fn download(
 /// An export that is ready by then needs no request for the number of precincts.
 const PROGRESS_DELAY: Duration = Duration::from_millis(250);
 
-/// Shows that the nodes are still writing, until it is dropped. If they do not answer, the export reports that.
-async fn show_progress(output: Output, connections: &Connections) -> Infallible {
+/// Shows that the nodes are still writing. If they do not answer, the export itself reports that.
+async fn start_progress(output: Output, connections: &Connections) -> Option<Progress> {
     tokio::time::sleep(PROGRESS_DELAY).await;
-    let night = connections.night_state().await.ok();
-    let precincts = night.and_then(|it| usize::try_from(it.units).ok());
-    let _progress = precincts.map(|count| Progress::start(output, "exporting", count, "precincts"));
-    std::future::pending().await
+    let night = connections.night_state().await.ok()?;
+    let precincts = usize::try_from(night.units).ok()?;
+    Some(Progress::start(output, "exporting", precincts, "precincts"))
 }
 
 fn nist_problems(output: Output, bytes: &[u8]) -> Vec<String> {
