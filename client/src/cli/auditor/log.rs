@@ -2,7 +2,6 @@
 
 pub(crate) mod archive;
 mod monitor;
-mod results_page;
 pub(crate) mod source;
 pub(crate) mod time_zone;
 pub(crate) mod verify;

@@ -8,7 +8,7 @@
 //! tile/<L>/<N>[.p/<W>]     hashes
 //! tile/entries/<N>[.p/<W>] the leaves' own bytes
 //! bundle/                  manifests, their receipts, roster, rules, roll, policies
-//! index.html, README.txt   for people; nothing is derived from them. The client adds the results page
+//! index.html, README.txt   for people; nothing is derived from them. `results_page` replaces the first
 //! ```
 //!
 //! Any web server can serve the folder, and it still verifies after the cluster was shut down. Data from
@@ -24,6 +24,7 @@ pub mod folder_bundle;
 pub mod hashes;
 pub mod monitor;
 mod readme;
+pub mod results_page;
 pub mod source;
 mod state;
 mod submission_ids;

@@ -4,11 +4,11 @@ use std::path::PathBuf;
 
 use admin::auditor::log::download::{ActivationProof, download, fetch_bundle};
 use admin::auditor::log::folder::{Folder, RESULTS_FOLDER};
+use admin::auditor::log::results_page::{self, PageError};
 use clap::Args;
 use receipt::Election;
 use serde::Serialize;
 
-use super::results_page::{self, PageError};
 use super::{source, time_zone};
 use crate::cli::shared::args::NetworkAndBundleFlags;
 use crate::cli::shared::read_key::Embargo;

@@ -12,10 +12,6 @@ use std::collections::BTreeMap;
 use std::io;
 use std::path::Path;
 
-use admin::auditor::log::folder::{Folder, RESULTS_FOLDER};
-use admin::auditor::log::folder_bundle;
-use admin::auditor::log::verify::{State, VerifyError, verify_and_read};
-use admin::page_files::uncompressed_files;
 use assets::pages::{PageFiles, security_policy};
 use caucus::Unit;
 use files::whole::{self, Access, Unfinished};
@@ -32,6 +28,11 @@ use results::{
 use serde::Serialize;
 use tlog::LeafIndex;
 
+use super::folder::{Folder, RESULTS_FOLDER};
+use super::folder_bundle;
+use super::verify::{State, VerifyError, verify_and_read};
+use crate::page_files::uncompressed_files;
+
 const PAGE: &str = "index.html";
 
 const CHECK_REDIRECT: &str = "<!doctype html>\n<meta charset=\"utf-8\">\n<title>Check a receipt</title>\n\
@@ -43,7 +44,7 @@ const OPENED_AS_FILE_NOTICE: &str = "<p id=\"from-file\">Loading the results. If
     or read <a href=\"results/press.csv\">the results as a table</a>.</p>";
 
 #[derive(Debug, thiserror::Error)]
-pub(super) enum PageError {
+pub enum PageError {
     #[error("this program was built without the pages")]
     NotBuilt,
     #[error(transparent)]
@@ -82,12 +83,12 @@ impl Documents<'_> {
 }
 
 /// Whether a file of the archive appears only when the whole page is written.
-pub(super) fn is_page_file(file: &str) -> bool {
+pub fn is_page_file(file: &str) -> bool {
     file == PAGE || file.starts_with(RESULTS_FOLDER)
 }
 
 /// Verifies the log in the folder, and writes the page with its published results.
-pub(super) fn write(folder: &Folder, election: &Election) -> Result<(), PageError> {
+pub fn write(folder: &Folder, election: &Election) -> Result<(), PageError> {
     let page = Unfinished::begin_folder(folder.path(), Access::Everyone)?;
     let documents = Documents {
         archive: folder,
