@@ -3,13 +3,12 @@
 use std::collections::BTreeMap;
 use std::path::PathBuf;
 
-use admin::auditor::log::fetch;
 use caucus::{ElectionId, ElectionRules, ResultRow, SheetRules};
 use clap::Args;
 use cluster_client::Client;
 use cluster_client::random::SeededRandom;
-use futures::StreamExt as _;
 use receipt::{Bundle, ElectionKind, Leaf};
+use rehearsal::{ReplaySender, ReplayedNote, results_of_log};
 use serde::Serialize;
 use setup::{NodePlan, Plan};
 use spreadsheet::past_results::{Equivalents, RosterFiles, Series};
@@ -21,11 +20,8 @@ use crate::cli::shared::args::{NetworkFlags, OutboxFolder, RetryFlag};
 use crate::cli::shared::{
     Advise, CliError, CliResult, Exit, Joined, OrFail, Output, send, table, trust, warn,
 };
-use crate::replay::{self, AppliedNote, Keys, Replayer, Standings};
+use crate::replay::{self, Keys, Replayer, Standings};
 
-/// How many notes are sent at the same time for the published releases. The notes of the generated release are sent one
-/// by one.
-const MAX_IN_FLIGHT: usize = 32;
 /// The time in an election that is made for a replay in memory: the evening of 3 February 2020.
 const CAUCUS_START: u64 = 1_580_776_200;
 
@@ -213,47 +209,34 @@ impl ReplayReleases {
     }
 
     /// Sends the notes that were applied in memory, and compares the cluster's results with those in memory.
-    async fn send<'r>(
+    async fn send(
         &self,
         output: Output,
         folder: &std::path::Path,
-        replayer: &'r Replayer<'_>,
+        replayer: &Replayer<'_>,
         act_count: usize,
     ) -> CliResult<SendSummary> {
-        let notes = replayer.notes();
+        let notes = replayer.notes().iter().map(|applied| ReplayedNote {
+            description: applied.description,
+            note: &applied.note,
+        });
+        let notes: Vec<_> = notes.collect();
         let (reports, acts) = notes.split_at(notes.len().saturating_sub(act_count));
-        let outbox = &self.outbox.open()?;
+        let outbox = self.outbox.open()?;
         let verified_election = trust::open_at(&folder.join("bundle"), None)?;
         let connections = self.network.connect()?;
-        let client = &Client::new(connections.clone(), verified_election.election);
-        let send_one = |applied: &'r AppliedNote| async move {
-            let note = &applied.note;
-            let name = send::save(outbox, note)?;
-            let result = send::deliver(outbox, client, &name, note, self.retry).await?;
-            if result.state == "receipted" {
-                return Ok(());
-            }
-            let what = format!("{} has no receipt", applied.description);
-            Err(CliError::new(result.exit, what).why(result.message))
+        let client = Client::new(connections.clone(), verified_election.election)
+            .with_schedule(self.retry.schedule());
+        let sender = ReplaySender {
+            client: &client,
+            outbox: &outbox,
+            save: send::save,
         };
         output.say(&format!("sending {} reports and acts", notes.len()));
-        let mut in_flight =
-            futures::stream::iter(reports.iter().map(send_one)).buffer_unordered(MAX_IN_FLIGHT);
-        while let Some(result) = in_flight.next().await {
-            result?;
-        }
-        for record in acts {
-            send_one(record).await?;
-        }
-        let entries = fetch::fetch_log(&connections, 0).await.map_err(|error| {
-            CliError::new(Exit::NoAnswer, "cannot fetch the log").why(error.to_string())
-        })?;
-        let state = fetch::recompute(&verified_election.bundle, &entries)
-            .or_fail(Exit::Invalid, "the cluster's log is not valid")?;
-        let cluster_results = ledger::View::new(&state).results(caucus::Basis::Reported);
-        let local_results = replayer.results()?;
+        sender.send_all(reports, acts, drop).await?;
+        let cluster_results = results_of_log(&connections, &verified_election.bundle).await?;
         Ok(SendSummary {
-            equal_to_memory: cluster_results.is_ok_and(|it| it == local_results),
+            equal_to_memory: cluster_results == replayer.results()?,
             receipts: notes.len(),
         })
     }
