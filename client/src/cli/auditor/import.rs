@@ -18,7 +18,7 @@ use super::results::contest_totals;
 use crate::cli::block_on;
 use crate::cli::shared::args::{NetworkFlags, OutboxFolder, RetryFlag};
 use crate::cli::shared::{
-    Advise, CliError, CliResult, Exit, Joined, OrFail, Output, send, table, trust, warn,
+    Advise, CliError, CliResult, Exit, Joined, OrFail, Output, Progress, send, table, trust, warn,
 };
 use crate::replay::{self, Keys, Replayer, Standings};
 
@@ -233,7 +233,12 @@ impl ReplayReleases {
             save: send::save,
         };
         output.say(&format!("sending {} reports and acts", notes.len()));
-        sender.send_all(reports, acts, drop).await?;
+        let progress = Progress::start(output, "sending", notes.len(), "reports and acts");
+        sender
+            .send_all(reports, acts, |count| progress.set_done(count))
+            .await?;
+        drop(progress);
+        let _progress = Progress::start(output, "verifying", notes.len(), "reports and acts");
         let cluster_results = results_of_log(&connections, &verified_election.bundle).await?;
         Ok(SendSummary {
             equal_to_memory: cluster_results == replayer.results()?,
