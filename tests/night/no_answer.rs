@@ -24,7 +24,7 @@ use tests::spares::{Spares, next_version, signed_successors, wait_until_up};
 use tests::stage::{LONG_RAFT_TIMEOUTS, Stage};
 
 use self::nights::{Recovery, WitnessedNight};
-use self::scene::Scene;
+use self::scene::{Scene, sentences};
 use self::steps::Step;
 use crate::laptop::write_sheet;
 
@@ -47,6 +47,18 @@ fn quick_steps_have_every_command_that_takes_nodes() {
         different.is_empty(),
         "only in the parser, or only in steps.rs: {different:?}"
     );
+}
+
+#[test]
+fn quick_sentences_keep_votes_and_drop_times_and_hashes() {
+    let is_same = |one: &str, other: &str| sentences("results", one) == sentences("results", other);
+    assert!(!is_same("Ash 120", "Ash 999"));
+    assert!(!is_same("Ash 1,765 (5.8629)", "Ash 1,765 (5.8630)"));
+    assert!(is_same("after 120 ms", "after 999 ms"));
+    assert!(is_same(
+        "root 79db2f61 at 1832979600",
+        "root 37e40b7c at 1832979601"
+    ));
 }
 
 #[tokio::test(flavor = "multi_thread", worker_threads = 2)]

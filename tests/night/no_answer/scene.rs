@@ -2,6 +2,7 @@
 
 use std::collections::{BTreeMap, BTreeSet};
 use std::fmt::Display;
+use std::os::unix::fs::PermissionsExt as _;
 use std::path::{Path, PathBuf};
 
 use cluster_client::connection::Connections;
@@ -25,6 +26,12 @@ const CHANGING_COUNTS: [&str; 5] = [
     "status",
     "top",
 ];
+
+/// The numbers in a line with one of these words are times or sizes, which differ between two runs.
+const MEASURES: [&str; 6] = ["bytes", "GiB", "MiB", "min", "ms", "s"];
+
+/// A longer number is a time of day in seconds, or a part of a hash.
+const MAX_STEADY_DIGITS: usize = 7;
 
 /// So many requests to one path are failed, one in each run. Later ones only repeat a poll.
 const MAX_FAILURES_OF_A_PATH: usize = 45;
@@ -232,7 +239,8 @@ impl<'s> Scene<'s> {
         }
         self.relays.begin_run(case.source, failing_number);
         let task = tokio::task::spawn_blocking(move || (case.runner)(shell));
-        let outcome = task.await.unwrap();
+        let mut outcome = task.await.unwrap();
+        outcome.printed.extend(private_folder_lines(folder.path()));
         let traffic = self.relays.traffic();
         Run { outcome, traffic }
     }
@@ -256,6 +264,16 @@ impl<'s> Scene<'s> {
         let variables = self.variables.iter();
         variables.fold(shell, |shell, (name, value)| shell.variable(name, value))
     }
+}
+
+/// A line for each folder that only its owner can open, because a command may close one without a word.
+fn private_folder_lines(folder: &Path) -> impl Iterator<Item = String> {
+    let entries = std::fs::read_dir(folder).unwrap().map(Result::unwrap);
+    let private_folders = entries.filter(|entry| {
+        let metadata = entry.metadata().unwrap();
+        metadata.is_dir() && metadata.permissions().mode() & 0o777 == 0o700
+    });
+    private_folders.map(|it| format!("\n({} is private)", it.file_name().display()))
 }
 
 /// The numbers of the requests to fail, from 1.
@@ -308,17 +326,32 @@ impl Run {
 }
 
 /// The printed lines, without the words that differ between two runs: times, ids, hashes and paths.
-fn sentences(command: &str, printed: &str) -> BTreeSet<String> {
+pub(super) fn sentences(command: &str, printed: &str) -> BTreeSet<String> {
     let keeps_counts = !CHANGING_COUNTS.contains(&command);
-    let is_steady = |word: &&str| {
-        (keeps_counts && word.len() < 3)
-            || !word.contains(|it: char| it.is_ascii_digit() || it == '/')
-    };
     let lines = printed.lines().map(|line| {
+        let mut bare_words = line.split_whitespace().map(without_punctuation);
+        let has_measure = bare_words.any(|it| MEASURES.contains(&it));
+        let is_steady = |word: &&str| {
+            let is_count = word.len() < 3 || (!has_measure && is_plain_number(word));
+            (keeps_counts && is_count)
+                || !word.contains(|it: char| it.is_ascii_digit() || it == '/')
+        };
         let words = line.split_whitespace().filter(is_steady);
         let line = words.collect::<Vec<_>>().join(" ");
         // An idle node has no recent flush to tell of.
         line.replace("Disk flushes in ms", "Disk's speed not checked")
     });
     lines.collect()
+}
+
+/// Such as `120`, `1,765`, `5.8629` or `(60%)`.
+fn is_plain_number(word: &str) -> bool {
+    let is_steady = |digits: &str| {
+        digits.len() <= MAX_STEADY_DIGITS && digits.chars().all(|it| it.is_ascii_digit())
+    };
+    without_punctuation(word).split([',', '.']).all(is_steady)
+}
+
+fn without_punctuation(word: &str) -> &str {
+    word.trim_matches(['(', ')', ',', '.', ':', ';', '%', '"'])
 }
