@@ -26,7 +26,7 @@ use tests::stage::{LONG_RAFT_TIMEOUTS, Stage};
 use self::nights::{Recovery, WitnessedNight};
 use self::scene::{Scene, sentences};
 use self::steps::Step;
-use crate::laptop::write_sheet;
+use crate::laptop::{key_files, write_sheet};
 
 /// The commands whose wrong answers have done the most harm. The quick test draws a few more.
 const ALWAYS_RUN: [&str; 3] = ["recover refill", "certify", "status"];
@@ -70,6 +70,7 @@ async fn quick_choice_of_commands_on_a_certified_night() {
     assert_eq!(chosen.len(), ALWAYS_RUN.len());
     Random::fork(seed, "no answer").shuffle(&mut others);
     chosen.extend(others.into_iter().take(DRAWN_COMMANDS));
+    chosen.push(steps::ARCHIVE_WITH_KEY);
     play_on_a_certified_night(&chosen).await;
 }
 
@@ -98,6 +99,21 @@ async fn play_on_a_certified_night(steps: &[Step]) {
     scene.expect_no_faults();
 }
 
+#[tokio::test(flavor = "multi_thread", worker_threads = 2)]
+async fn every_reader_with_a_key_during_and_after_an_embargo() {
+    let night = Night::generate(7, &NightSize::with_units(3));
+    let stage = nights::start(Stage::prepare_embargoed(night, Vec::new()).unwrap()).await;
+    for unit in 0..3 {
+        stage.send_report(unit).await.unwrap();
+    }
+    let mut scene = Scene::of(&stage);
+    scene.set_variable("TALLY_READ_KEY", &key_files(&stage, "reader")[0]);
+    scene.play(steps::KEY_READERS).await;
+    scene.play(steps::RELEASE).await;
+    scene.play(steps::KEY_READERS).await;
+    scene.expect_no_faults();
+}
+
 async fn start_with_safeguards(units: u64) -> Stage {
     let mut night = Night::generate(7, &NightSize::with_units(units));
     night.rules = night.rules.with_safeguards();
@@ -112,6 +128,9 @@ async fn every_act_on_an_open_night() {
     let (sheet, key) = write_sheet(&stage, 1, stage.folder());
     scene.set_variable("NEXT_SHEET", sheet.display());
     scene.set_variable("NEXT_CHAIR", format!("--key {}", key.display()));
+    let (sheet, key) = write_sheet(&stage, 2, stage.folder());
+    scene.set_variable("THIRD_SHEET", sheet.display());
+    scene.set_variable("THIRD_CHAIR", format!("--key {}", key.display()));
     let unreported = stage.night.reports.iter().skip(2);
     let units = unreported.filter_map(|it| stage.night.roster.unit(&it.unit));
     let precincts = units.filter(|it| it.section().is_some());

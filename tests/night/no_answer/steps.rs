@@ -33,8 +33,9 @@ impl Step {
     }
 }
 
-pub(super) const ALL: [&[Step]; 14] = [
+pub(super) const ALL: [&[Step]; 15] = [
     READERS,
+    KEY_READERS,
     ACTS,
     OPEN_NIGHT,
     HEADQUARTERS,
@@ -84,6 +85,27 @@ pub(super) const READERS: &[Step] = &[
     Repeatable("trace", "$UNIT"),
     Repeatable("watch", "--changes 1"),
 ];
+
+/// With a key, these also ask whether an embargo lasts.
+pub(super) const KEY_READERS: &[Step] = &[
+    Repeatable("backup save", "--out backup.tar"),
+    Repeatable("export", "--format csv --out results.csv"),
+    Repeatable("export", "--format csv --out results.csv --local"),
+    Repeatable("log archive", "archive"),
+    Repeatable("log monitor", "watched --once"),
+    Repeatable("trace", "$UNIT --save trace"),
+    Repeatable("trace", "$UNIT --save trace --local"),
+];
+
+pub(super) const RELEASE: &[Step] = &[Prepares(
+    "tally publish --all --reason open $PUBLISHERS --yes",
+)];
+
+/// For the quick test. Its election has no embargo, and therefore no readers.
+pub(super) const ARCHIVE_WITH_KEY: Step = Repeatable(
+    "log archive",
+    "archive --read-key $ELECTION/keys/publisher/publisher-1.key",
+);
 
 pub(super) const ACTS: &[Step] = &[
     Repeatable("attest", "$SHEET --channel paper $OPERATOR --dry-run"),
@@ -154,6 +176,16 @@ pub(super) const OPEN_NIGHT: &[Step] = &[
         "sign",
         "all.note --key $ELECTION/keys/publisher/publisher-2.key --dry-run",
     ),
+    // Every act is sent in this way. The text is in the file, so each run signs the same note.
+    ChangesCluster(
+        "sign",
+        "all.note --key $ELECTION/keys/publisher/publisher-2.key --yes",
+    ),
+    // A report that is in the outbox is sent again unchanged.
+    Prepares(
+        "unset TALLY_NODES; tally submit $THIRD_SHEET $THIRD_CHAIR --outbox unsent --yes || [ $? = 3 ]",
+    ),
+    ChangesCluster("submit", "$THIRD_SHEET $THIRD_CHAIR --outbox unsent --yes"),
     Prepares(WAITING_NOTES),
     ChangesCluster("outbox send", "--outbox waiting --yes"),
     AsksNothing("election new", "--development night --units 2"),
