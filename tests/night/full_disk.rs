@@ -206,6 +206,27 @@ const SERVICES: &[Step] = &[
     Whole("drill score", "drill"),
 ];
 
+/// `scan` saves its preview in the outbox, so this one is in the folder that the test watches.
+const PHOTOGRAPHS: &[Step] = &[
+    Shell(
+        "tally submit $SHEET --key $ELECTION/chairs/$UNIT.key --photo photo.png --outbox outbox --yes",
+    ),
+    Continues(
+        "scan",
+        "$UNIT --of photo.png --copy covered.png --outbox outbox --sign-only scan.note --yes \
+        --key $ELECTION/keys/publisher/publisher-1.key",
+    ),
+    Shell("ls outbox/copy-*.jpg scan.note"),
+    // Desks may show a state that is half a second old.
+    Shell("tally close --reason done $PUBLISHERS && sleep 1"),
+    Continues(
+        "headquarters forget",
+        "--save-photographs records --wait 60 $REGISTRARS",
+    ),
+    // A run that has failed must not have deleted the photograph.
+    Shell("ls records/photographs.csv records/*/*"),
+];
+
 const RECOVERY: &[Step] = &[
     Continues(
         "recover start",
@@ -239,8 +260,8 @@ const NOT_RUN: &[(&str, &str)] = &[
     (
         "it is an act",
         "activate, answer, attest, certify, close, correct, dispute, election amend, enrol, headquarters admit, \
-         headquarters forget, import, outbox send, publish, recanvass, recount, review, revoke, roster close, \
-         roster merge, roster withdraw, scan, sign, void",
+         import, outbox send, publish, recanvass, recount, review, revoke, roster close, roster merge, \
+         roster withdraw, sign, void",
     ),
 ];
 
@@ -259,6 +280,7 @@ fn tables_have_every_command() {
         SETUP,
         REHEARSAL,
         SERVICES,
+        PHOTOGRAPHS,
         RECOVERY,
         FINAL_RECEIPT,
     ];
@@ -309,6 +331,14 @@ async fn slow_services_and_drills_leave_no_part() {
     let address = ports::reserve(1).unwrap().remove(0);
     scene.variables.push(("METRICS", address.to_string()));
     scene.play(SERVICES);
+}
+
+#[tokio::test(flavor = "multi_thread", worker_threads = 2)]
+async fn slow_photographs_are_whole_before_they_are_published_or_deleted() {
+    let stage = start_stage().await;
+    let scene = Scene::of(&stage);
+    nights::write_photographs(&scene.work);
+    scene.play(PHOTOGRAPHS);
 }
 
 #[tokio::test(flavor = "multi_thread", worker_threads = 2)]

@@ -16,7 +16,6 @@ use std::time::Duration;
 
 use admin::members::replace::Successor;
 use headquarters::Role;
-use image::{Rgb, RgbImage};
 use testkit::{Night, NightSize, Random};
 use tests::desks::Headquarters;
 use tests::help::flags_by_command;
@@ -148,12 +147,7 @@ async fn every_command_of_headquarters() {
     let mut scene = Scene::of(&stage);
     scene.write("cards.lists", desks.card_lists.join("\n"));
     scene.write("mailbox.card", desks.cards[0].code.to_string());
-    let mut sheet = RgbImage::from_pixel(600, 400, Rgb([240; 3]));
-    for name in ["photo.png", "lost.jpg"] {
-        sheet.save(scene.path(name)).unwrap();
-    }
-    image::imageops::replace(&mut sheet, &RgbImage::new(200, 40), 20, 20);
-    sheet.save(scene.path("covered.png")).unwrap();
+    nights::write_photographs(&scene.path(""));
     scene.play(steps::HEADQUARTERS).await;
     scene.expect_no_faults();
 }

@@ -6,6 +6,7 @@ use std::time::Duration;
 use admin::members::View;
 use caucus::ElectionRules;
 use cluster_client::connection::{Connections, NodeAddress};
+use image::{Rgb, RgbImage};
 use setup::WitnessPlan;
 use tempfile::TempDir;
 use testkit::Program;
@@ -21,6 +22,16 @@ const WAIT_LIMIT: Duration = Duration::from_mins(1);
 pub(crate) async fn start(stage: Stage) -> Stage {
     stage.append_config(LONG_RAFT_TIMEOUTS).unwrap();
     stage.start().await.unwrap()
+}
+
+/// Writes the photographs `photo.png` and `lost.jpg`, and the copy `covered.png` with a black bar.
+pub(crate) fn write_photographs(folder: &Path) {
+    let mut sheet = RgbImage::from_pixel(600, 400, Rgb([240; 3]));
+    for name in ["photo.png", "lost.jpg"] {
+        sheet.save(folder.join(name)).unwrap();
+    }
+    image::imageops::replace(&mut sheet, &RgbImage::new(200, 40), 20, 20);
+    sheet.save(folder.join("covered.png")).unwrap();
 }
 
 /// New, empty nodes, and a copy of the log that lacks two reports. Their receipts are `early.receipt` and `late.receipt`
