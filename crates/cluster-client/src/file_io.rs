@@ -144,6 +144,11 @@ pub fn restrict_folder(path: &Path) -> CliResult<()> {
     make_private_folder(path)
 }
 
+/// Whether [`restrict_folder`] has closed the folder.
+pub fn is_restricted(path: &Path) -> bool {
+    path.join(SAVED_MODE_FILE).exists()
+}
+
 /// Undoes [`restrict_folder`], so that a web server can read the folder after the release.
 pub fn unrestrict_folder(path: &Path) -> CliResult<()> {
     let mode_file = path.join(SAVED_MODE_FILE);

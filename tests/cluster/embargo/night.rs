@@ -1,6 +1,7 @@
 //! A real night of observers under an embargo, from the first report to the release, with the commands that people use.
 
 use std::collections::BTreeMap;
+use std::os::unix::fs::MetadataExt as _;
 use std::time::{Duration, Instant};
 
 use futures::StreamExt as _;
@@ -88,6 +89,7 @@ async fn potosi_stays_closed_through_a_lost_leader_and_opens_for_good() {
 
     headquarters_works(stage).await;
     commands_need_a_key(stage);
+    archive_stays_closed_without_a_key(stage);
     release(stage).await;
     // The monitor fetches the tiles now, and compares them with the checkpoint that it has kept.
     assert!(
@@ -212,6 +214,13 @@ fn commands_need_a_key(stage: &Stage) {
         .contains("has all figures")
     );
     assert!(run_expecting_exit(stage, "results", 0).contains("UNDER EMBARGO"));
+}
+
+fn archive_stays_closed_without_a_key(stage: &Stage) {
+    run_expecting_exit(stage, &format!("log archive closed {READER_FLAGS}"), 0);
+    run(stage, "log archive closed");
+    let folder = stage.cluster.paths.folder.join("closed");
+    assert_eq!(folder.metadata().unwrap().mode() & 0o777, 0o700);
 }
 
 async fn release(stage: &Stage) {

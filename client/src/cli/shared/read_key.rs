@@ -23,6 +23,18 @@ pub(crate) enum Embargo {
     NotChecked,
 }
 
+impl Embargo {
+    pub(crate) async fn ask(network: &NetworkFlags, patience: Duration) -> CliResult<Self> {
+        let connections = network.connect()?.with_patience(patience);
+        let action = "check whether the figures are under embargo";
+        match connections.night_state().await {
+            Ok(night) if night.embargoed => Ok(Self::InForce),
+            Ok(_) => Ok(Self::Absent),
+            Err(error) => Err(trust::no_answer_failure(action, &error)),
+        }
+    }
+}
+
 // A doc comment here would replace the command's own in `--help`.
 #[derive(Debug, Clone, Default, Args)]
 #[command(next_help_heading = "Under an embargo")]
@@ -93,12 +105,6 @@ impl ReadKeyFlag {
         if self.read_key.is_none() || network.nodes.is_empty() {
             return Ok(Embargo::Absent);
         }
-        let connections = network.connect()?.with_patience(patience);
-        let action = "check whether the figures are under embargo";
-        match connections.night_state().await {
-            Ok(night) if night.embargoed => Ok(Embargo::InForce),
-            Ok(_) => Ok(Embargo::Absent),
-            Err(error) => Err(trust::no_answer_failure(action, &error)),
-        }
+        Embargo::ask(network, patience).await
     }
 }

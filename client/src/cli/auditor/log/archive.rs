@@ -6,6 +6,7 @@ use admin::auditor::log::download::{ActivationProof, download, fetch_bundle};
 use admin::auditor::log::folder::{Folder, RESULTS_FOLDER};
 use admin::auditor::log::results_page::{self, PageError};
 use clap::Args;
+use cluster_client::connection::LONG_PATIENCE;
 use receipt::Election;
 use serde::Serialize;
 
@@ -63,10 +64,10 @@ impl Archive {
             source::expected_fingerprint(&self.remote.bundle_flags, Some(&self.folder))?;
         let addresses = self.from.as_slice();
         let sources = source::sources(output, addresses, &self.remote.network, &self.reader)?;
-        let is_embargoed = self.reader.embargo(&self.remote.network).await? == Embargo::InForce;
+        let embargo = self.embargo().await?;
         file_io::make_folder(&self.folder)?;
         let _lock = file_io::lock_folder(&self.folder)?;
-        if is_embargoed {
+        if embargo != Embargo::Absent {
             file_io::restrict_folder(&self.folder)?;
         }
         let (bundle, election) =
@@ -83,12 +84,12 @@ impl Archive {
         replaced_files.retain(|file| has_page.is_ok() || !results_page::is_page_file(file));
         warn_of_replaced(&replaced_files);
         let has_page = has_page?;
-        if is_embargoed {
-            warn(
+        match embargo {
+            Embargo::InForce => warn(
                 "the archive has all figures, and they are under embargo: only you can open the folder; keep it off web servers, and run this again after the release",
-            );
-        } else {
-            file_io::unrestrict_folder(&self.folder)?;
+            ),
+            Embargo::NotChecked => warn("only you can open the folder; run this again later"),
+            Embargo::Absent => file_io::unrestrict_folder(&self.folder)?,
         }
         let tree = archive.tree();
         let archived = ArchivedLog {
@@ -105,12 +106,25 @@ impl Archive {
                 "{} leaves in `{folder}`, {} of them new",
                 archived.leaves, archived.new
             );
-            if !has_page || is_embargoed {
+            if !has_page || embargo != Embargo::Absent {
                 return summary;
             }
             let advice = "put the folder on a web server";
             format!("{summary}\n`{folder}/index.html` is the results page; {advice}")
         })
+    }
+
+    async fn embargo(&self) -> CliResult<Embargo> {
+        let network = &self.remote.network;
+        if self.from.is_some() {
+            // A mirror can be copied while the cluster is off.
+            Ok(self.reader.embargo_or_not_checked(network).await)
+        } else if file_io::is_restricted(&self.folder) {
+            // A run without new leaves needs no key, and must not open what an earlier run has closed.
+            Embargo::ask(network, LONG_PATIENCE).await
+        } else {
+            self.reader.embargo(network).await
+        }
     }
 }
 
