@@ -88,7 +88,7 @@ async fn check_units(node: &HttpClient) {
     assert_eq!(field_of_each(rows, "result"), json!([158, 405, null]));
     assert_eq!(rows[2]["numbers"], json!({ "ballots": 570, "rejected": 7 }));
     let response_without_contest = node.get("/v1/units/alder-001?contest=house12").await;
-    response_without_contest.assert_refused(StatusCode::NOT_FOUND, "`house12` has no unit");
+    response_without_contest.assert_refused(StatusCode::NOT_FOUND, "`house12` has no precinct");
 }
 
 async fn check_files(node: &HttpClient) {

@@ -155,24 +155,24 @@ pub enum FieldError {
     #[error("{count} people, but only {attendees} signed in")]
     AboveAttendance { count: u64, attendees: u64 },
     /// The attendance differs from the unit's other rows.
-    #[error("`{row_value}`, but `{before}` in the unit's first row")]
+    #[error("`{row_value}`, but `{before}` in the precinct's first row")]
     AttendanceDiffers { row_value: String, before: String },
-    #[error("the row names no unit")]
+    #[error("the row names no precinct")]
     NoUnit,
     /// A unit that `precincts.csv` does not list.
-    #[error("unit `{0}` is not listed")]
+    #[error("precinct `{0}` is not listed")]
     UnknownUnit(String),
     /// `precincts.csv` lists the unit with another county or code. The figures may belong to
     /// another unit.
-    #[error("`{row_value}`, but this unit is listed as `{listed}`")]
+    #[error("`{row_value}`, but this precinct is listed as `{listed}`")]
     ListingDiffers { row_value: String, listed: String },
-    #[error("`{0}` is not a group of the rules")]
+    #[error("`{0}` is not a candidate of the rules")]
     UnknownGroup(String),
-    #[error("the unit has `{0}` twice")]
+    #[error("the precinct has `{0}` twice")]
     GroupTwice(String),
-    #[error("the unit's rows end without `{0}`")]
+    #[error("the precinct's rows end without `{0}`")]
     GroupMissing(GroupId),
-    #[error("`{0}` is not a kind of unit")]
+    #[error("`{0}` is not a kind of precinct")]
     UnknownKind(String),
     #[error("`{0}` is not known")]
     UnknownPlace(String),
@@ -214,18 +214,18 @@ impl FieldError {
             Self::TooLarge(_) => "compare it with the sheet; it may have a digit too many",
             Self::NotADecimal(_) => "write digits, a point and at most four decimals",
             Self::AboveAttendance { .. } => "compare the count and the attendance with the sheet",
-            Self::AttendanceDiffers { .. } => "write one attendance in all rows of the unit",
+            Self::AttendanceDiffers { .. } => "write one attendance in all rows of the precinct",
             Self::NoUnit => "delete the row if it is a total or a note",
             Self::UnknownUnit(_) => {
                 "compare it with precincts.csv; to read another folder, use --roster"
             }
             Self::ListingDiffers { .. } => {
-                "these may be the figures of another unit, or a spreadsheet has turned the code into a date; \
+                "these may be the figures of another precinct, or a spreadsheet has turned the code into a date; \
                  compare the row with precincts.csv"
             }
-            Self::UnknownGroup(_) => "write one of the groups of the rules",
+            Self::UnknownGroup(_) => "write one of the candidates of the rules",
             Self::GroupTwice(_) => "keep the correct row",
-            Self::GroupMissing(_) => "write a row for every group of the rules, zeros included",
+            Self::GroupMissing(_) => "write a row for every candidate of the rules, zeros included",
             Self::UnknownKind(_) => "write precinct, satellite_in_state or satellite_out_of_state",
             Self::UnknownPlace(_) => "compare it with counties.csv and the pools of the rules",
             Self::DuplicateId(_) => "every id can appear only once; keep the correct row",

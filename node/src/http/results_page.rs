@@ -140,6 +140,6 @@ pub(super) async fn precinct(
         Ok(Some(precinct))
     });
     let response = lookup.await?.map(|it| response::json(&it));
-    let not_found = || Problem::not_found(format!("the roster has no unit `{unit}`"));
+    let not_found = || Problem::not_found(format!("the roster has no precinct `{unit}`"));
     Ok((cache_headers.for_page(), response.ok_or_else(not_found)).into_response())
 }

@@ -98,7 +98,7 @@ pub(super) async fn unit(
     access.check_unit(&core, &id)?;
     let mut trace = unit_trace.ok_or_else(|| match contest {
         None => unknown_unit(&unit),
-        Some(id) => Problem::not_found(format!("the contest `{id}` has no unit `{unit}`")),
+        Some(id) => Problem::not_found(format!("the contest `{id}` has no precinct `{unit}`")),
     })?;
     let head = trace.head.take().and_then(|head| read_head(&head));
     let result = trace.result.take().unwrap_or_default();
@@ -241,5 +241,5 @@ pub(super) async fn card(State(core): State<Arc<Core>>, Path(key): Path<String>)
 }
 
 fn unknown_unit(unit: &str) -> Problem {
-    Problem::not_found(format!("the roster has no unit `{unit}`"))
+    Problem::not_found(format!("the roster has no precinct `{unit}`"))
 }

@@ -91,7 +91,7 @@ impl CanaryReports {
         let Self::AgesInSeconds(ages) = self else {
             return Check::missing(
                 Topic::Canary,
-                "the roster has no unit `canary`",
+                "the roster has no precinct `canary`",
                 "make the election with `tally election setup`, or with the two lines of docs/ceremony.md in its \
                  roster; a signed election cannot gain the canary's county",
             );

@@ -243,16 +243,16 @@ Biden,20     | Biden,-20    | line 2, field `first_alignment`: `-20` is negative
 Biden,20     | Biden,       | line 2, field `first_alignment`: `` is not a count
 Biden,20     | Biden,2.0E+04 | line 2, field `first_alignment`: `2.0E+04` may have lost digits
 Biden,20     | Biden,1.060  | line 2, field `first_alignment`: `1.060` is not a count
-7,Adair      | ,Adair       | line 2, field `precinct_id`: the row names no unit
+7,Adair      | ,Adair       | line 2, field `precinct_id`: the row names no precinct
 Biden,20     | Biden,9007199254740992 | line 2, field `first_alignment`: `9007199254740992` is too large
 Biden,20     | Biden,9007199254740991 | line 3, field `first_alignment`: `9007199254741011` is too large
 0.1569       | 0.15686      | line 2, field `sde`: `0.15686` is not a decimal number
-8,Adair      | 9,Adair      | line 4, field `precinct_id`: unit `9` is not listed
-8,Adair,2SE  | 7,Adair,2SE  | line 4, field `code`: `2SE`, but this unit is listed as `1 NW`
-8,Adair,2SE  | 8,Adams,2SE  | line 4, field `county`: `Adams`, but this unit is listed as `Adair`
-Sanders      | Sander       | line 3, field `candidate`: `Sander` is not a group of the rules
-Sanders      | Biden        | line 3, field `candidate`: the unit has `Biden` twice
-8,Adair,2SE,Biden,0,0,0\\n | | line 4, field `candidate`: the unit's rows end without `biden`
+8,Adair      | 9,Adair      | line 4, field `precinct_id`: precinct `9` is not listed
+8,Adair,2SE  | 7,Adair,2SE  | line 4, field `code`: `2SE`, but this precinct is listed as `1 NW`
+8,Adair,2SE  | 8,Adams,2SE  | line 4, field `county`: `Adams`, but this precinct is listed as `Adair`
+Sanders      | Sander       | line 3, field `candidate`: `Sander` is not a candidate of the rules
+Sanders      | Biden        | line 3, field `candidate`: the precinct has `Biden` twice
+8,Adair,2SE,Biden,0,0,0\\n | | line 4, field `candidate`: the precinct's rows end without `biden`
 22,0.1569    | 22           | line 2, field `sde`: the row ends before this column
 22,0.1569    | 22,0,1569    | line 2, field `sde`: the row has more fields than the header
 final_align  | finale       | line 1, field `final_alignment`: the header lacks this column
@@ -260,7 +260,7 @@ county,code  | county,county,code | line 1, field `county`: the header has this 
 ";
 
 const WRONG_UNITS: &str = "\
-precinct,1 NW | city,1 NW   | line 2, field `kind`: `city` is not a kind of unit
+precinct,1 NW | city,1 NW   | line 2, field `kind`: `city` is not a kind of precinct
 8,Adair,19001 | 8,Adair,19003 | line 3, field `county_fips`: `19003` is not known
 ,1,satellite | ,3,satellite | line 4, field `congressional_district`: `CD3` is not known
 Two,5        | Two,0        | line 3, field `delegates`: `0` is not a possible number of delegates
