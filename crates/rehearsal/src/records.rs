@@ -57,7 +57,7 @@ impl VerifiedLog<'_> {
     pub(crate) fn check_receipts(&self, outbox: &[Entry]) -> Result<ReceiptsCheck, Fault> {
         let mut check = ReceiptsCheck::default();
         for Entry { name, note, state } in outbox {
-            let State::Receipted { receipt, .. } = state else {
+            let State::Receipted { receipt } = state else {
                 continue;
             };
             let note = SignedNote::parse(note).map_err(|error| error.to_string());

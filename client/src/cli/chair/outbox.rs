@@ -148,7 +148,7 @@ impl EntryRow {
             State::Waiting => (None, None),
             State::Recorded(recorded) => (Some(recorded.leaf_index), None),
             State::Refused(refused) => (refused.leaf_index, Some(refused.code.clone())),
-            State::Receipted { receipt, .. } => {
+            State::Receipted { receipt } => {
                 let parsed_receipt = receipt::UnverifiedReceipt::parse(receipt).ok();
                 (parsed_receipt.map(|receipt| receipt.index().get()), None)
             }

@@ -67,8 +67,6 @@ pub enum State {
     Receipted {
         /// The `.tlog-proof` file.
         receipt: Vec<u8>,
-        /// The node's claim that it was recorded, if it was stored before.
-        recorded: Option<UnprovenRecord>,
     },
 }
 
@@ -200,10 +198,7 @@ impl<D: Disk> Outbox<D> {
         // a refusal, because asking again may yield the receipt.
         let record: Option<UnprovenRecord> = self.read_json(&name, RECORDED_SUFFIX)?;
         let state = if let Some(receipt) = self.read(&name, RECEIPT_SUFFIX)? {
-            State::Receipted {
-                receipt,
-                recorded: record,
-            }
+            State::Receipted { receipt }
         } else if let Some(record) = record {
             State::Recorded(record)
         } else if let Some(refusal) = self.read_json(&name, REFUSED_SUFFIX)? {

@@ -113,8 +113,6 @@ pub struct DeliveryReceipt<T> {
     pub bytes: Vec<u8>,
     /// What recording did, according to the node.
     pub effect: Effect,
-    /// The leaf, according to the node. The receipt proves its own leaf.
-    pub leaf: LeafRef,
     /// The unit's head, according to the node.
     pub head: Option<Head>,
     pub node_index: usize,
@@ -256,13 +254,12 @@ impl DeliveryState {
         self.in_flight_nodes.retain(|other| *other != node);
         let failure = match answer.map(|answer| (answer.outcome, answer.receipt)) {
             Err(failure) => failure,
-            Ok((Outcome::Recorded { effect, leaf, head }, Some(bytes))) => match verify(&bytes) {
+            Ok((Outcome::Recorded { effect, head, .. }, Some(bytes))) => match verify(&bytes) {
                 Ok(verified) => {
                     return Some(Delivery::Receipted(DeliveryReceipt {
                         receipt: verified,
                         bytes: bytes.into(),
                         effect: self.effect(effect),
-                        leaf,
                         head,
                         node_index: node,
                         attempts: self.not_yet.attempts,

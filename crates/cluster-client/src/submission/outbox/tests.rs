@@ -221,7 +221,7 @@ fn check(steps: &[Step], crash_at: u32, seed: u64) {
                 entry.state
             );
         }
-        if let State::Receipted { receipt, .. } = &entry.state {
+        if let State::Receipted { receipt } = &entry.state {
             assert_eq!(receipt, &note(number), "a receipt is whole or not there");
         }
     }
