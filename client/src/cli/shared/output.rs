@@ -142,8 +142,7 @@ pub(crate) fn sorted_keys<S: Serializer>(
 /// `join` for iterators.
 pub(crate) trait Joined: Iterator<Item: Display> + Sized {
     fn joined(self, separator: &str) -> String {
-        let texts: Vec<String> = self.map(|item| item.to_string()).collect();
-        texts.join(separator)
+        files::text::joined(self, separator)
     }
 }
 

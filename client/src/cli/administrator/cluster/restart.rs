@@ -11,7 +11,7 @@ use serde::Serialize;
 
 use super::majority_guard::MajorityGuard;
 use super::members::OrderOptions;
-use crate::cli::shared::{CliResult, Output};
+use crate::cli::shared::{CliResult, Joined, Output};
 
 /// Restart every voter, one after the other, the leader last.
 #[derive(Debug, Args)]
@@ -116,8 +116,7 @@ impl RestartNodes {
         let json = RestartedJson { nodes, took_ms };
         output.print_result("tally.cluster-restarted/v1", &json, || {
             let names = json.nodes.iter().map(|it| it.node.as_str());
-            let names = names.collect::<Vec<_>>().join(", ");
-            format!("restarted and healthy: {names}")
+            format!("restarted and healthy: {}", names.joined(", "))
         })
     }
 }

@@ -13,7 +13,7 @@ use serde::Serialize;
 use super::{source, time_zone};
 use crate::cli::shared::args::NetworkAndBundleFlags;
 use crate::cli::shared::read_key::Embargo;
-use crate::cli::shared::{CliResult, Exit, OrFail, Output, ReadKeyFlag, file_io, warn};
+use crate::cli::shared::{CliResult, Exit, OrFail, Output, ReadKeyFlag, describe, file_io, warn};
 
 /// How many replaced files the warning names.
 const MAX_NAMED_FILES: usize = 10;
@@ -147,12 +147,8 @@ fn write_page(folder: &Folder, election: &Election) -> CliResult<bool> {
 }
 
 fn warn_of_replaced(files: &[String]) {
-    let first_files = files.iter().take(MAX_NAMED_FILES);
-    let mut names: Vec<String> = first_files.map(|file| format!("`{file}`")).collect();
-    let unlisted_count = files.len().saturating_sub(MAX_NAMED_FILES);
-    names.extend((unlisted_count > 0).then(|| format!("{unlisted_count} more")));
-    if !names.is_empty() {
-        let names = caucus::list_in_words(&names, "and");
+    let names = files.iter().map(|file| format!("`{file}`")).collect();
+    if let Some(names) = describe::abridged_list(names, MAX_NAMED_FILES) {
         warn(&format!(
             "these files were missing or differed from the log, and were replaced: {names}"
         ));

@@ -206,10 +206,10 @@ fn recount_text(recount: &v1::CountedAgain, wording: &Wording) -> String {
         "does not count"
     };
     let groups = recount.groups.iter().filter(|row| has_figures(row));
-    let groups: Vec<String> = groups.map(|row| row_summary(row, wording)).collect();
+    let groups = groups.map(|row| row_summary(row, wording)).joined(", ");
     let kind = &recount.kind;
     let leaf = recount.leaf_index;
-    format!("{kind} in leaf {leaf} ({effect}): {}", groups.join(", "))
+    format!("{kind} in leaf {leaf} ({effect}): {groups}")
 }
 
 /// A note about the precinct `own_unit`, or about one with the same figures.

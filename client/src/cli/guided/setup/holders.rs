@@ -15,7 +15,7 @@ use super::next_step::{NextStep, SETUP_COMPUTER, Stage, THIS_OR_OWN_COMPUTER};
 use super::{Setup, SetupRun, manifest};
 use crate::cli::guided::folder::Folder;
 use crate::cli::shared::{
-    CliError, CliResult, Exit, OrFail, Output, container, file_io, input_files, secrets,
+    CliError, CliResult, Exit, Joined, OrFail, Output, container, file_io, input_files, secrets,
 };
 
 /// The file that marks a holder's folder.
@@ -308,8 +308,7 @@ fn new_key(name: &str) -> CliResult<SignerKey> {
 }
 
 pub(super) fn join_names(holders: &[&Holder], separator: &str) -> String {
-    let names: Vec<&str> = holders.iter().map(|holder| holder.name.as_str()).collect();
-    names.join(separator)
+    holders.iter().map(|holder| &holder.name).joined(separator)
 }
 
 /// The lines of a note or of a handed-in file that are signatures.
