@@ -7,7 +7,7 @@ use clap::error::{ContextKind, ContextValue};
 use clap::{Args, Command};
 use clap_complete::Shell;
 
-use super::shared::{CliError, CliResult, Exit, print};
+use super::shared::{CliResult, print};
 
 /// The commands of a first night, in its order. With them `tally --help` fits into 24 lines of 80 columns.
 const FIRST_NIGHT: &str = "  \
@@ -139,9 +139,7 @@ impl Completions {
     pub(crate) fn run(self) -> CliResult {
         let mut script = Vec::new();
         clap_complete::generate(self.shell, &mut super::command(), "tally", &mut script);
-        let script = String::from_utf8(script)
-            .map_err(|_| CliError::new(Exit::Failed, "the script is not text"))?;
-        print(&script)
+        print(&String::from_utf8_lossy(&script))
     }
 }
 
