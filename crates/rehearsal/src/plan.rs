@@ -50,8 +50,7 @@ impl PlanSettings {
     ) -> CliResult<Drill> {
         let rules = &log.rules()?;
         let roster = &log.roster()?;
-        let [a, b, c, d, ..] = SystemRandom.id();
-        let random_seed = u64::from(u32::from_le_bytes([a, b, c, d]));
+        let random_seed = u64::from(u32::from_le_bytes(SystemRandom.array()));
         let seed = self.seed.unwrap_or(random_seed);
         let codes = &playable_units(narrator, log, roster, &self.chair_keys_folder)?;
         let sheets = self.units.sheets(narrator, seed, rules, roster, codes)?;

@@ -140,8 +140,7 @@ pub(crate) fn mark_played<'u>(
 ) -> CliResult<()> {
     let mut played_units = read_played(chairs)?;
     played_units.extend(units.cloned());
-    let lines: Vec<&str> = played_units.iter().map(UnitId::as_str).collect();
     let path = chairs.join(PLAYED_FILE);
-    let text = lines.join("\n") + "\n";
+    let text = files::text::joined(&played_units, "\n") + "\n";
     whole::replace(&path, text.as_bytes(), Access::Owner).or_unwritable(&path)
 }
