@@ -88,7 +88,9 @@ impl Archive {
             Embargo::InForce => warn(
                 "the archive has all figures, and they are under embargo: only you can open the folder; keep it off web servers, and run this again after the release",
             ),
-            Embargo::NotChecked => warn("only you can open the folder; run this again later"),
+            Embargo::NotChecked => warn(
+                "not checked whether the embargo has ended, so only you can open the folder; run this again with --nodes",
+            ),
             Embargo::Absent => file_io::unrestrict_folder(&self.folder)?,
         }
         let tree = archive.tree();
@@ -116,14 +118,15 @@ impl Archive {
 
     async fn embargo(&self) -> CliResult<Embargo> {
         let network = &self.remote.network;
-        if self.from.is_some() {
+        // A run without new leaves needs no key, and must not open what an earlier run has closed.
+        let is_closed = file_io::is_restricted(&self.folder);
+        let ask_nodes = || Embargo::ask(network, LONG_PATIENCE);
+        match (&self.from, is_closed) {
+            (None, true) => ask_nodes().await,
+            (None, false) => self.reader.embargo(network).await,
             // A mirror can be copied while the cluster is off.
-            Ok(self.reader.embargo_or_not_checked(network).await)
-        } else if file_io::is_restricted(&self.folder) {
-            // A run without new leaves needs no key, and must not open what an earlier run has closed.
-            Embargo::ask(network, LONG_PATIENCE).await
-        } else {
-            self.reader.embargo(network).await
+            (Some(_), true) => Ok(ask_nodes().await.unwrap_or(Embargo::NotChecked)),
+            (Some(_), false) => Ok(self.reader.embargo_or_not_checked(network).await),
         }
     }
 }
