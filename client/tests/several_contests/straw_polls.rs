@@ -86,7 +86,7 @@ fn folder_with_contests_names_the_line_that_does_not_fit() {
         (
             "votes.csv",
             "alder-001,governor,Oak,1",
-            "`Oak` is not a group",
+            "`Oak` is not a candidate",
         ),
         ("votes.csv", "alder-001,governor,Ash,1", "has `Ash` twice"),
         (
