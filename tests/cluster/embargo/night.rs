@@ -89,7 +89,6 @@ async fn potosi_stays_closed_through_a_lost_leader_and_opens_for_good() {
 
     headquarters_works(stage).await;
     commands_need_a_key(stage);
-    archive_stays_closed_without_a_key(stage);
     release(stage).await;
     // The monitor fetches the tiles now, and compares them with the checkpoint that it has kept.
     assert!(
@@ -214,6 +213,7 @@ fn commands_need_a_key(stage: &Stage) {
         .contains("has all figures")
     );
     assert!(run_expecting_exit(stage, "results", 0).contains("UNDER EMBARGO"));
+    archive_stays_closed_without_a_key(stage);
 }
 
 fn archive_stays_closed_without_a_key(stage: &Stage) {
