@@ -10,6 +10,7 @@ use std::collections::{BTreeMap, BTreeSet};
 use std::path::{Path, PathBuf};
 
 use testkit::{Night, NightSize, Program, ProgramOutput};
+use tests::desks::Headquarters;
 use tests::help::flags_by_command;
 use tests::stage::Stage;
 use tests::{ports, programs};
@@ -338,6 +339,13 @@ async fn slow_photographs_are_whole_before_they_are_published_or_deleted() {
     let stage = start_stage().await;
     let scene = Scene::of(&stage);
     nights::write_photographs(&scene.work);
+    let headquarters = Headquarters::open(&stage.cluster, &[]).await.unwrap();
+    let photograph = std::fs::read(scene.work.join("photo.png")).unwrap();
+    let unit = stage.unit_id(0).unwrap();
+    headquarters
+        .send_photograph(&stage.cluster, &unit, "image/png", &photograph)
+        .await
+        .unwrap();
     scene.play(PHOTOGRAPHS);
 }
 
