@@ -191,4 +191,5 @@ async fn backup_of_a_lone_survivor_has_every_cosigned_report_or_counts_the_rest(
         .only_json();
     let number = |name: &str| saved[name].as_u64().unwrap_or_else(|| panic!("{saved}"));
     assert_eq!(number("leaves") + number("leaves_lacking"), 25, "{saved}");
+    assert_eq!(saved["confirmed_complete"], false, "{saved}");
 }

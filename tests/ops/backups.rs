@@ -43,6 +43,10 @@ async fn the_newest_backups_are_kept() {
     let text = reqwest::get(format!("http://{address}/metrics")).await;
     let text = text.unwrap().text().await.unwrap();
     assert!(text.contains("\ntally_backup_leaves 2\n"), "{text}");
+    assert!(
+        text.contains("\ntally_backup_confirmed_complete 1\n"),
+        "{text}"
+    );
     drop(process);
     let newest = list_backups().pop().unwrap();
     let fingerprint = stage.cluster.keyed_election.fingerprint.to_string();

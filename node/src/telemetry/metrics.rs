@@ -239,6 +239,7 @@ The canary (port 7310) and the backups (port 7320) have their own:
 | `tally_canary_log_lost` | gauge | 1 if the log lacks leaves of a checkpoint that the canary has seen. |
 | `tally_canary_results_up` | gauge | 1 if the readers' address gives results. |
 | `tally_canary_results_age_seconds` | gauge | How old those results are. |
+| `tally_backup_confirmed_complete` | gauge | 1 if a majority of the nodes has confirmed that the last backup was complete. |
 | `tally_backup_failed_since_success` | gauge | Backups that failed since the last good one. |
 | `tally_backup_last_success_timestamp_seconds` | gauge | When the last one was saved. |
 | `tally_backup_leaves` | gauge | Entries of the log in it. |

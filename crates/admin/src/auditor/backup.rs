@@ -28,4 +28,4 @@ pub use keep::{BackupKeeper, encode_metrics, unused_name};
 pub use read::{Damage, FileRetention, ReadError, read, read_inventory};
 pub use tar::tar_of_texts;
 pub use verify::{PassedOver, VerifiedBackup, inspect, verify, verify_best};
-pub use write::{recorded_leaves, save, write};
+pub use write::{save, write};

@@ -25,6 +25,7 @@ pub mod hashes;
 pub mod monitor;
 mod readme;
 pub mod results_page;
+pub mod sizes;
 pub mod source;
 mod state;
 mod submission_ids;

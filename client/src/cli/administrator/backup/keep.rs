@@ -11,7 +11,7 @@ use clap::Args;
 use tokio::sync::watch;
 
 use super::BackupSummary;
-use super::save::connect;
+use super::save::{SavedBackup, connect};
 use crate::cli::administrator::repeat::repeat;
 use crate::cli::shared::{CliResult, NetworkAndBundleFlags, Output, ReadKeyFlag, listener, trust};
 
@@ -56,19 +56,21 @@ impl KeepBackups {
             let on_result = move |it: Comparison| _ = sender.send_replace(it.differs());
             tokio::spawn(log_monitor.watch(output, on_result));
         }
+        let (completeness, is_complete) = watch::channel(false);
         if let Some(address) = self.metrics {
             let stats = stats.clone();
-            let routes = metrics_route(move || encode_metrics(&stats, *is_lost.borrow()));
-            listener::serve(address, routes).await?;
+            let encode = move || encode_metrics(&stats, *is_complete.borrow(), *is_lost.borrow());
+            listener::serve(address, metrics_route(encode)).await?;
         }
         let save = async || {
-            let (sources, election) = connect(output, &self.remote, &self.reader).await?;
+            let (sources, election, sizes) = connect(output, &self.remote, &self.reader).await?;
             let (file, inventory) = keeper.save(output, &sources, &election).await?;
-            let saved = BackupSummary::new(&file, &inventory);
+            let saved = SavedBackup::check(BackupSummary::new(&file, &inventory), &sizes);
+            completeness.send_replace(saved.confirmed_complete);
             output.print_result("tally.backup-saved/v1", &saved, || {
-                format!("{}: {} leaves", saved.file, saved.leaves)
+                format!("{}: {} leaves", saved.backup.file, saved.backup.leaves)
             })?;
-            Ok(saved.leaves)
+            Ok(saved.backup.leaves)
         };
         repeat(output, (self.every, self.every, None), &stats, save).await
     }

@@ -4,6 +4,7 @@ use std::path::PathBuf;
 
 use admin::auditor::backup;
 use admin::auditor::log::download::{ActivationProof, fetch_bundle};
+use admin::auditor::log::sizes::LogSizes;
 use admin::auditor::log::source::LogLocation;
 use clap::Args;
 use receipt::Election;
@@ -39,19 +40,45 @@ pub(crate) struct SaveBackup {
 }
 
 #[derive(Serialize)]
-struct SavedBackup {
+pub(super) struct SavedBackup {
     #[serde(flatten)]
-    backup: BackupSummary,
+    pub(super) backup: BackupSummary,
+    /// Recorded leaves that the backup lacks, as far as the nodes that answered know.
     leaves_lacking: u64,
+    /// Whether a majority of the nodes answered, and none of them had more leaves.
+    pub(super) confirmed_complete: bool,
+}
+
+impl SavedBackup {
+    /// Warns unless a majority of the nodes has confirmed that the backup is complete.
+    pub(super) fn check(backup: BackupSummary, sizes: &LogSizes) -> Self {
+        let why_no_majority = sizes.why_no_majority();
+        if let Some(why) = &why_no_majority {
+            warn(&format!(
+                "not checked whether the backup is complete: {why}; it may lack later records"
+            ));
+        }
+        let recorded = sizes.recorded();
+        let missing = recorded.saturating_sub(backup.leaves);
+        if missing > 0 {
+            warn(&format!(
+                "the backup lacks the last {missing} of {recorded} recorded leaves: no node that answers has a checkpoint \
+                 with them. If the cluster is lost, collect the chairs' receipts and outboxes for them"
+            ));
+        }
+        Self {
+            backup,
+            leaves_lacking: missing,
+            confirmed_complete: why_no_majority.is_none() && missing == 0,
+        }
+    }
 }
 
 impl SaveBackup {
     pub(super) async fn run(self, output: Output) -> CliResult {
         let advice = "backups are never overwritten: give another name";
         file_io::expect_absent(&self.out, advice)?;
-        // Asked first, so that reports that arrive meanwhile do not count as lacking.
-        let recorded = backup::recorded_leaves(&self.remote.network.connect()?).await;
-        let (sources, election) = connect(output, &self.remote, &self.reader).await?;
+        let (sources, election, sizes) = connect(output, &self.remote, &self.reader).await?;
         let progress = source::progress(output, "saving", &election);
         let (inventory, _) = backup::save(output, &sources, &election, &self.out).await?;
         drop(progress);
@@ -65,24 +92,15 @@ impl SaveBackup {
                 "the backup has all figures, and they are under embargo: give it only to people who may read them",
             );
         }
-        let recorded = recorded.unwrap_or_else(|| {
-            warn("not checked whether the backup lacks recorded leaves, because no node has sent its status");
-            inventory.leaf_count.get()
-        });
-        let missing = recorded.saturating_sub(inventory.leaf_count.get());
-        if missing > 0 {
-            warn(&format!(
-                "the backup lacks the last {missing} of {recorded} recorded leaves: no node that answers has a checkpoint \
-                 with them. If the cluster is lost, collect the chairs' receipts and outboxes for them"
-            ));
-        }
-        let saved = SavedBackup {
-            backup: BackupSummary::new(&self.out, &inventory),
-            leaves_lacking: missing,
-        };
+        let saved = SavedBackup::check(BackupSummary::new(&self.out, &inventory), &sizes);
         output.print_result("tally.backup-saved/v1", &saved, || {
+            let remark = if saved.confirmed_complete {
+                ""
+            } else {
+                "\nit may lack later records: no majority of the nodes has confirmed that it is complete"
+            };
             format!(
-                "{}\nsaved in `{}`; `tally backup verify` proves it without the cluster",
+                "{}\nsaved in `{}`; `tally backup verify` proves it without the cluster{remark}",
                 saved.backup,
                 self.out.display()
             )
@@ -90,16 +108,17 @@ impl SaveBackup {
     }
 }
 
-/// The nodes, and their election.
+/// The nodes, their election, and how long their logs are.
 pub(super) async fn connect(
     output: Output,
     remote: &NetworkAndBundleFlags,
     reader: &ReadKeyFlag,
-) -> CliResult<(Vec<LogLocation>, Election)> {
+) -> CliResult<(Vec<LogLocation>, Election, LogSizes)> {
     let fingerprint = source::expected_fingerprint(&remote.bundle_flags, None)?;
     // A backup matters most when the majority is lost.
     let connections = reader.connect(output, &remote.network)?;
     let sources = LogLocation::nodes(&connections.allowing_stale_reads());
     let (_, election) = fetch_bundle(&sources, fingerprint, ActivationProof::ByReceipt).await?;
-    Ok((sources, election))
+    let sizes = LogSizes::fetch_and_await_checkpoint(&connections, &election).await;
+    Ok((sources, election, sizes))
 }

@@ -118,8 +118,8 @@ fn is_backup_name(name: &str) -> bool {
     name.replace(|c: char| c.is_ascii_digit(), "0") == "tally-00000000T000000Z.tar"
 }
 
-/// The measure of a run is its number of leaves.
-pub fn encode_metrics(runs: &Runs, is_log_lost: bool) -> String {
+/// The measure of a run is its number of leaves. `is_complete` is about the newest backup.
+pub fn encode_metrics(runs: &Runs, is_complete: bool, is_log_lost: bool) -> String {
     let stats = runs.counts();
     let help = "Backups that were not saved since the last that was.";
     let streak = stats.failure_streak;
@@ -129,7 +129,11 @@ pub fn encode_metrics(runs: &Runs, is_log_lost: bool) -> String {
         let name = "tally_backup_last_success_timestamp_seconds";
         let time = gauge(name, help, time.get());
         let help = "Leaves in the newest backup.";
-        time + &gauge("tally_backup_leaves", help, leaves)
+        let leaves = gauge("tally_backup_leaves", help, leaves);
+        let help =
+            "1 if a majority of the nodes has confirmed that the newest backup was complete.";
+        let name = "tally_backup_confirmed_complete";
+        time + &leaves + &gauge(name, help, u64::from(is_complete))
     });
     let help = "1 if the log lacks leaves of a checkpoint that the backup service has seen.";
     let loss = gauge("tally_backup_log_lost", help, u64::from(is_log_lost));
@@ -258,14 +262,15 @@ mod tests {
     fn prometheus_sees_when_the_newest_was_saved() {
         let stats = Runs::default();
         stats.record(None, UnixSeconds::new(10));
-        assert!(!encode_metrics(&stats, false).contains("timestamp"));
+        assert!(!encode_metrics(&stats, false, false).contains("timestamp"));
         stats.record(Some(7), UnixSeconds::new(20));
         stats.record(None, UnixSeconds::new(30));
-        let text = encode_metrics(&stats, false);
+        let text = encode_metrics(&stats, false, false);
         for line in [
             "tally_backup_failed_since_success 1",
             "tally_backup_last_success_timestamp_seconds 20",
             "tally_backup_leaves 7",
+            "tally_backup_confirmed_complete 0",
         ] {
             assert!(text.lines().any(|it| it == line), "{line}: {text}");
         }

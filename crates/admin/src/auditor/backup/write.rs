@@ -2,13 +2,10 @@
 
 use std::io::{self, Write as _};
 use std::path::Path;
-use std::time::Duration;
 
 use cluster_client::clock::{Clock as _, SystemClock};
-use cluster_client::connection::Connections;
 use cluster_client::{CliResult, Exit, Narrator, OrFail, file_io};
 use files::whole::{Access, Unfinished};
-use proto::v1::NodeStatus;
 use receipt::{Election, Fingerprint};
 use tlog::{UnixSeconds, sha256};
 
@@ -21,26 +18,6 @@ use crate::auditor::log::folder::Folder;
 use crate::auditor::log::folder_bundle;
 use crate::auditor::log::source::LogLocation;
 use crate::auditor::log::verify::{VerifyError, verify_checkpoint, verify_failure};
-use crate::members::{View, poll_until};
-
-/// A node completes a checkpoint that it has cosigned within a second.
-const CHECKPOINT_TIMEOUT: Duration = Duration::from_millis(1_500);
-
-/// The most leaves that a node has recorded, or `None` if no node answers. Waits briefly until a checkpoint has them.
-pub async fn recorded_leaves(connections: &Connections) -> Option<u64> {
-    let max_size = async |size: fn(&NodeStatus) -> u64| {
-        let view = View::fetch(connections).await;
-        view.statuses().map(size).max()
-    };
-    let tree_size = max_size(|node| node.tree_size).await?;
-    let is_covered = async || {
-        let checkpoint_size = max_size(|node| node.checkpoint_size).await;
-        (checkpoint_size >= Some(tree_size)).then_some(()).ok_or(())
-    };
-    // If none comes, the backup is saved without these leaves.
-    let _ = poll_until(&SystemClock::start(), CHECKPOINT_TIMEOUT, is_covered).await;
-    Some(tree_size)
-}
 
 /// Saves the longest log of these sources in a new file. Also returns that log.
 pub async fn save(
