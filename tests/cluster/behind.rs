@@ -126,6 +126,11 @@ async fn node_without_a_majority_gives_figures_only_to_callers_who_say_local() {
     cluster.wait_for_same_tree(2).await.unwrap();
     let leader = cluster.leader().await.unwrap();
     let reader = Reader::of(&stage, leader);
+    let address = &reader.base_url;
+    let verify = cluster.tally().arg_line("log verify --nodes").arg(address);
+    let printed = verify.run().printed();
+    let warning = "not checked whether this is the newest log: --nodes names only 1 of 3 nodes";
+    assert!(printed.contains(warning), "{printed}");
     let streams = STREAMS.map(|route| reader.call(route, false).send());
     let streams = futures::future::try_join_all(streams).await.unwrap();
     let mut others = cluster.ordinals();
@@ -151,9 +156,14 @@ async fn node_without_a_majority_gives_figures_only_to_callers_who_say_local() {
     let path = format!("/v1/receipts/{}", receipt.leaf_hash().to_hex());
     reader.wait_for(&path, StatusCode::OK).await;
     let run = |line| cluster.tally().folder(stage.folder()).arg_line(line).run();
-    run("backup save --out last.tar").exits(0);
+    let saved = run("backup save --out last.tar");
+    let warning = "not checked whether the backup is complete: only 1 of 3 nodes answered";
+    assert!(saved.stderr.contains(warning), "{}", saved.stderr);
+    saved.exits(0);
     let refused = run("log archive copy").printed();
     assert!(refused.contains("may be behind"), "{refused}");
+    assert!(refused.contains("now: run `tally status`"), "{refused}");
+    assert!(!stage.folder().join("copy").exists());
 
     cluster.start_node(others[0]).unwrap();
     reader.wait_for("/v1/exports/press", StatusCode::OK).await;

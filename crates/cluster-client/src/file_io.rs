@@ -160,6 +160,18 @@ pub fn unrestrict_folder(path: &Path) -> CliResult<()> {
     std::fs::remove_file(&mode_file).or_unwritable(&mode_file)
 }
 
+/// Removes a folder that has no files, except the one that [`restrict_folder`] writes. Any other folder stays as it is.
+pub fn remove_empty_folder(path: &Path) {
+    let is_empty = std::fs::read_dir(path).is_ok_and(|mut entries| {
+        entries.all(|entry| entry.is_ok_and(|it| it.file_name() == SAVED_MODE_FILE))
+    });
+    if is_empty {
+        // The caller reports its own failure, and an empty folder does no harm.
+        let _ = std::fs::remove_file(path.join(SAVED_MODE_FILE));
+        let _ = std::fs::remove_dir(path);
+    }
+}
+
 pub fn expect_absent(path: &Path, advice: &str) -> CliResult<()> {
     if path.exists() {
         return Err(CliError::usage(format!("`{}` exists", path.display())).advise(advice));

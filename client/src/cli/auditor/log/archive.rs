@@ -2,12 +2,13 @@
 
 use std::path::PathBuf;
 
-use admin::auditor::log::download::{ActivationProof, download, fetch_bundle};
+use admin::auditor::log::download::{ActivationProof, fetch_bundle};
 use admin::auditor::log::folder::{Folder, RESULTS_FOLDER};
 use admin::auditor::log::results_page::{self, PageError};
+use admin::auditor::log::source::LogLocation;
 use clap::Args;
 use cluster_client::connection::LONG_PATIENCE;
-use receipt::Election;
+use receipt::{Election, Fingerprint};
 use serde::Serialize;
 
 use super::{source, time_zone};
@@ -65,15 +66,31 @@ impl Archive {
         let addresses = self.from.as_slice();
         let sources = source::sources(output, addresses, &self.remote.network, &self.reader)?;
         let embargo = self.embargo().await?;
+        let is_new_folder = !self.folder.exists();
         file_io::make_folder(&self.folder)?;
         let _lock = file_io::lock_folder(&self.folder)?;
+        let result = Box::pin(self.write(output, &sources, fingerprint, embargo)).await;
+        if result.is_err() && is_new_folder {
+            file_io::remove_empty_folder(&self.folder);
+        }
+        result
+    }
+
+    async fn write(
+        &self,
+        output: Output,
+        sources: &[LogLocation],
+        fingerprint: Fingerprint,
+        embargo: Embargo,
+    ) -> CliResult {
         if embargo != Embargo::Absent {
             file_io::restrict_folder(&self.folder)?;
         }
         let (bundle, election) =
-            fetch_bundle(&sources, fingerprint, ActivationProof::ByReceipt).await?;
+            fetch_bundle(sources, fingerprint, ActivationProof::ByReceipt).await?;
         let progress = source::progress(output, "archiving", &election);
-        let archive = download(Folder::at(&self.folder), &sources, &bundle, &election).await?;
+        let folder = Folder::at(&self.folder);
+        let archive = source::download_newest(folder, sources, &bundle, &election).await?;
         if let Some(zone) = time_zone::read(self.from.as_deref(), &self.remote.network).await? {
             time_zone::write(archive.folder(), &zone).or_unwritable(&self.folder)?;
         }

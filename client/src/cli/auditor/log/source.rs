@@ -2,13 +2,16 @@
 
 use std::path::Path;
 
-use admin::auditor::log::folder::BUNDLE_FOLDER;
+use admin::auditor::log::archive::Archive;
+use admin::auditor::log::download::download;
+use admin::auditor::log::folder::{BUNDLE_FOLDER, Folder};
+use admin::auditor::log::sizes::LogSizes;
 use admin::auditor::log::source::{LogLocation, WebSource};
-use receipt::{Election, Fingerprint};
+use receipt::{Bundle, Election, Fingerprint};
 
 use crate::cli::shared::args::{BundleFlags, NetworkFlags};
 use crate::cli::shared::{
-    CliError, CliResult, Exit, OrFail, Output, Progress, ReadKeyFlag, file_io, trust,
+    CliError, CliResult, Exit, OrFail, Output, Progress, ReadKeyFlag, file_io, trust, warn,
 };
 
 pub(super) fn is_web_address(from: &str) -> bool {
@@ -28,6 +31,28 @@ pub(super) fn sources(
     }
     let servers = web_servers(addresses, network)?;
     Ok(servers.into_iter().map(LogLocation::Web).collect())
+}
+
+/// Continues the folder from the node with the newest checkpoint, and warns unless a majority of the nodes knows no
+/// later one. A web server has only a copy, so its log is taken as it is.
+pub(super) async fn download_newest(
+    folder: Folder,
+    sources: &[LogLocation],
+    bundle: &Bundle,
+    election: &Election,
+) -> CliResult<Archive> {
+    let sizes = LogSizes::of_sources(sources, election).await;
+    let mut sources = sources.to_vec();
+    if let Some(sizes) = &sizes {
+        sizes.sort_newest_first(&mut sources);
+    }
+    let archive = download(folder, &sources, bundle, election).await?;
+    if let Some(why) = sizes.and_then(|it| it.why_not_newest(archive.tree().size())) {
+        warn(&format!(
+            "not checked whether this is the newest log: {why}"
+        ));
+    }
+    Ok(archive)
 }
 
 /// Connects to the web servers at these addresses. If `--ca` is given, it verifies their certificates.
@@ -64,7 +89,7 @@ pub(in crate::cli) fn expected_fingerprint(
 
 /// Shows that a `step` with the whole log, such as `verifying`, is still running.
 pub(in crate::cli) fn progress(output: Output, step: &str, election: &Election) -> Progress {
-    let precincts = election.latest_version().roster().unit_count();
+    let precincts = election.latest_version().roster().real_units().count();
     let label = format!("{step} the log of");
     Progress::start(output, &label, precincts, "precincts")
 }

@@ -37,7 +37,7 @@ async fn fetch_bundle_reusing(
     proof: ActivationProof,
     known: Option<&Election>,
 ) -> CliResult<(Bundle, Election)> {
-    let mut failure = CliError::new(Exit::NoAnswer, "no source sent the election bundle");
+    let mut failure = no_source_failure("the election bundle", sources);
     for source in sources {
         let bundle = match source.bundle().await {
             Ok(bundle) => bundle,
@@ -75,6 +75,15 @@ async fn fetch_bundle_reusing(
     Err(failure)
 }
 
+fn no_source_failure(subject: &str, sources: &[LogLocation]) -> CliError {
+    let advice = if matches!(sources.first(), Some(LogLocation::Web(_))) {
+        "check the address and that the server has the whole archive, then run the command again"
+    } else {
+        "run `tally status` to see what is wrong with the nodes, then run the command again"
+    };
+    CliError::new(Exit::NoAnswer, format!("no source sent {subject}")).advise(advice)
+}
+
 /// The bundle without its receipts, so that each version takes effect at its stated leaf. The replay of the leaves
 /// checks this.
 fn without_receipts(bundle: &Bundle) -> Bundle {
@@ -93,7 +102,7 @@ pub async fn download(
     election: &Election,
 ) -> CliResult<Archive> {
     let mut archive = Archive::open(folder)?;
-    let mut failure = CliError::new(Exit::NoAnswer, "no source sent the log");
+    let mut failure = no_source_failure("the log", sources);
     for source in sources {
         let name = source.name();
         match archive.update_from(source, election).await {
@@ -104,7 +113,9 @@ pub async fn download(
             }
             Ok(ArchiveUpdate::NoCheckpoint) => {
                 failure.exit = Exit::CannotVerify;
-                failure = failure.why(format!("{name}: no checkpoint yet"));
+                failure = failure
+                    .why(format!("{name}: no checkpoint yet"))
+                    .advise("run the command again when the log has a checkpoint");
             }
             Err(error) => {
                 let source_failure = archive_failure(archive.folder(), &name, &error);
