@@ -21,7 +21,7 @@ use clap::{CommandFactory as _, FromArgMatches as _, Parser, Subcommand};
 
 use administrator::debug::DebugCommand;
 use administrator::pages::PagesCommand;
-use shared::{ActCommand, CliError, CliResult, Exit, OrFail, Output};
+use shared::{ActCommand, CliError, CliResult, Exit, OrFail, Output, Progress};
 
 /// Send and verify reports, read results, and run the cluster of a caucus night.
 #[derive(Debug, Parser)]
@@ -228,17 +228,17 @@ fn dispatch(command: TallyCommand, output: Output) -> CliResult {
         TallyCommand::Correct(command) => block_on(command.run(output)),
         TallyCommand::Outbox(command) => command.run(output),
         TallyCommand::Receipt(command) => command.run(output),
-        TallyCommand::Results(command) => block_on(command.run(output)),
+        TallyCommand::Results(command) => ask_nodes(output, command.run(output)),
         TallyCommand::Watch(command) => block_on(command.run(output)),
         TallyCommand::Statement(command) => block_on(command.run(output)),
-        TallyCommand::Outlook(command) => block_on(command.run(output)),
-        TallyCommand::Canvass(command) => block_on(command.run(output)),
-        TallyCommand::Trace(command) => block_on(command.run(output)),
+        TallyCommand::Outlook(command) => ask_nodes(output, command.run(output)),
+        TallyCommand::Canvass(command) => ask_nodes(output, command.run(output)),
+        TallyCommand::Trace(command) => ask_nodes(output, command.run(output)),
         TallyCommand::Export(command) => block_on(command.run(output)),
         TallyCommand::CheckExport(command) => command.run(output),
         TallyCommand::Feed(command) => block_on(command.run(output)),
-        TallyCommand::Status(command) => block_on(command.run(output)),
-        TallyCommand::Doctor(command) => block_on(command.run(output)),
+        TallyCommand::Status(command) => ask_nodes(output, command.run(output)),
+        TallyCommand::Doctor(command) => ask_nodes(output, command.run(output)),
         TallyCommand::Top(command) => block_on(command.run(output)),
         TallyCommand::Canary(command) => block_on(command.run(output)),
         TallyCommand::Headquarters(command) => command.run(output),
@@ -270,6 +270,11 @@ fn dispatch(command: TallyCommand, output: Output) -> CliResult {
         TallyCommand::Sign(command) => block_on(command.run(output)),
         TallyCommand::Completions(command) => command.run(),
     }
+}
+
+/// Runs a command that prints nothing until the nodes have answered.
+fn ask_nodes(output: Output, command: impl Future<Output = CliResult>) -> CliResult {
+    block_on(Progress::while_waiting(output, command))
 }
 
 /// Runs a command that talks to nodes, in a new runtime.

@@ -116,7 +116,9 @@ impl ClusterCommand {
     pub(crate) async fn run(self, output: Output) -> CliResult {
         match self {
             ClusterCommand::Init(init) => init.run(output).await,
-            ClusterCommand::Status(status) => status.run(output).await,
+            ClusterCommand::Status(status) => {
+                Progress::while_waiting(output, Box::pin(status.run(output))).await
+            }
             ClusterCommand::Add(add) => add.run(output).await,
             ClusterCommand::Promote(promote) => promote.run(output).await,
             ClusterCommand::Remove(it) => it.order.run(output, Order::Remove(it.guard)).await,
@@ -162,7 +164,7 @@ impl InitCluster {
         };
         let clock = SystemClock::start();
         let roster = verified_election.election.latest_version().roster();
-        let units = roster.unit_count();
+        let units = roster.real_units().count();
         let progress = Progress::start(output, "the nodes are loading", units, "precincts");
         start.initialize(&clock).await?;
         drop(progress);

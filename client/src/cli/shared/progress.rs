@@ -1,5 +1,6 @@
 //! Shows that a long step is still running.
 
+use std::io::{self, IsTerminal as _};
 use std::sync::Arc;
 use std::sync::atomic::{AtomicUsize, Ordering};
 use std::sync::mpsc::{self, RecvTimeoutError};
@@ -50,8 +51,25 @@ impl Progress {
         }
     }
 
+    /// Runs a command that waits for the nodes' answers. Any such wait can be slow, so only a terminal gets the lines,
+    /// and scripts always get the same output. No line interrupts a question, because that blocks this task.
+    pub(crate) async fn while_waiting<T>(output: Output, command: impl Future<Output = T>) -> T {
+        let output = output.with_quiet(output.hides_progress || !io::stderr().is_terminal());
+        let start = Instant::now();
+        let mut command = Box::pin(command);
+        let mut delay = FIRST_REPORT_DELAY;
+        loop {
+            if let Ok(result) = tokio::time::timeout(delay, &mut command).await {
+                return result;
+            }
+            delay = REPORT_INTERVAL;
+            let seconds = start.elapsed().as_secs();
+            output.say(&format!("waiting for the nodes: {seconds} s so far"));
+        }
+    }
+
     pub(crate) fn for_keys(output: Output, roster: &caucus::Roster) -> Self {
-        let count = roster.unit_count();
+        let count = roster.real_units().count();
         Self::start(output, "making the keys of", count, "precincts")
     }
 
