@@ -24,7 +24,7 @@ pub(crate) async fn paper_without_a_report_is_adopted(night: &LiveNight) {
         .await;
     assert_eq!(night.run_ok("trace 4").await.json["paper"], "agrees");
 
-    let lines = "1 of 3 precincts agrees with paper. 2 are missing.\n\
+    let lines = "Paper sheets: 1 of 3 equal to the report, 2 not typed yet.\n\
         Certified: Nobody is elected. A correction in Hilltop gives another outcome, which is not certified. \
         Ada leads Ben by 2 votes. The missing paper sheets could change the outcome.\n";
     let list = printed(night, "canvass").await;
@@ -63,7 +63,7 @@ async fn warns_that_no_paper_is_typed(night: &LiveNight) {
         canvass.contains("no paper sheet has been typed"),
         "{canvass}"
     );
-    assert!(!canvass.contains("with paper"), "{canvass}");
+    assert!(!canvass.contains("Paper sheets"), "{canvass}");
 }
 
 async fn before_certifying(night: &LiveNight) -> String {

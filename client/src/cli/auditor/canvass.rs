@@ -1,10 +1,11 @@
 //! `tally canvass`: lists which precincts were checked against their paper sheets.
 
+use caucus::with_commas;
 use clap::Args;
 use cluster_client::connection::Connections;
 use ledger::PaperState;
 use proto::v1;
-use results::canvass::{Canvass, CanvassArea, CanvassUnit};
+use results::canvass::{Canvass, CanvassArea, CanvassUnit, PaperCounts};
 
 use crate::cli::shared::args::NetworkFlags;
 use crate::cli::shared::{
@@ -96,11 +97,33 @@ async fn fetch(connections: &Connections, local: bool) -> CliResult<Canvass> {
 /// How many precincts agree with paper, and whether the others could change an outcome. Each contest has a line between
 /// these two.
 pub(crate) fn summary_text(canvass: &Canvass) -> String {
-    let mut lines = vec![canvass.summary.clone()];
+    let mut lines = vec![paper_text(&canvass.counts)];
     let contests = canvass.contests.iter();
     lines.extend(contests.map(|it| format!("  {}: {}", it.contest_name, it.lead.in_words())));
     lines.push(canvass.lead.in_words());
     lines.join("\n")
+}
+
+/// Unlike [`Canvass::summary`], this cannot be read as a count of missing reports.
+fn paper_text(counts: &PaperCounts) -> String {
+    let states = [
+        (counts.differs, "differing"),
+        (counts.overruled, "overruled by reviewers"),
+        (counts.only_paper, "without a report"),
+        (counts.photograph, "only photographed"),
+        (counts.missing, "not typed yet"),
+    ];
+    let mut parts = vec![format!(
+        "{} of {} equal to the report",
+        with_commas(&counts.agrees),
+        with_commas(&counts.units)
+    )];
+    for (count, state) in states {
+        if count > 0 {
+            parts.push(format!("{} {state}", with_commas(&count)));
+        }
+    }
+    format!("Paper sheets: {}.", parts.join(", "))
 }
 
 fn canvass_text(canvass: &Canvass) -> String {

@@ -3,10 +3,11 @@
 use std::path::PathBuf;
 
 use admin::auditor::log::verify::{State, verify_failure, verify_with_certified};
+use caucus::{Standing, with_commas};
 use clap::Args;
 use files::dates::zone_name;
 use jiff::tz::TimeZone;
-use ledger::View;
+use ledger::{Fault, View};
 use print::statement::{CoveredLog, Document};
 use results::OfficialStatus;
 use results::canvass::CanvassContest;
@@ -112,6 +113,7 @@ impl PrintStatement {
         let statement = statement.or_fail(Exit::Failed, READ_ERROR)?;
         let pdf = statement.to_pdf(self.paper.into());
         let pdf = pdf.or_fail(Exit::Failed, "cannot draw the statement")?;
+        let reports = reports_text(&view).or_fail(Exit::Failed, READ_ERROR)?;
         drop(progress);
         if let Ok(Some(rules)) = view.shared_rules() {
             names::warn_of_unprintable_rules(&rules);
@@ -139,7 +141,9 @@ impl PrintStatement {
             } else {
                 "At the certification:\n"
             };
-            format!("{status_text}\n{heading}{canvass}\nwrote `{file}`, SHA-256 {sha256}")
+            format!(
+                "{status_text}\n{heading}{reports}\n{canvass}\nwrote `{file}`, SHA-256 {sha256}"
+            )
         })?;
         if document.site_url.is_none() {
             output.say(WITHOUT_READERS);
@@ -200,6 +204,30 @@ impl PrintStatement {
         let zone = time_zone::read(from.as_deref(), &remote.network).await;
         zone.advise("run the command again, or give --time-zone")
     }
+}
+
+/// How many precincts have a report, have none, and are under review.
+fn reports_text(view: &View<'_, State<'_>>) -> Result<String, Fault> {
+    let roster = view.shared_roster()?;
+    let mut reported: u64 = 0;
+    let mut unreported: u64 = 0;
+    let mut under_review: u64 = 0;
+    for unit in roster.iter().flat_map(|it| it.real_units()) {
+        if view.head(&unit.id)?.is_some() {
+            reported = reported.saturating_add(1);
+        } else {
+            unreported = unreported.saturating_add(1);
+        }
+        if view.standing(&unit.id)? == Standing::UnderReview {
+            under_review = under_review.saturating_add(1);
+        }
+    }
+    Ok(format!(
+        "Precincts: {} reported, {} without a report, {} under review.",
+        with_commas(&reported),
+        with_commas(&unreported),
+        with_commas(&under_review)
+    ))
 }
 
 fn warn_of_embargo(log: &CoveredLog) {
