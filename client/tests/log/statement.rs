@@ -366,7 +366,7 @@ fn statement_and_verify_show_each_contest_with_its_own_precincts() {
         &first,
     );
     let output = output.split_whitespace().collect::<Vec<_>>().join(" ");
-    let table = "House district 13 (house13) candidate Votes result Pine 697 697 Yew 466 466";
+    let table = "House district 13 (house13) candidate Votes Pine 697 Yew 466";
     assert!(exit == 11 && output.contains(table), "{output}");
 }
 

@@ -411,10 +411,12 @@ pub(crate) fn contest_totals<'r>(
     let columns: Vec<_> = columns.filter(|(_, column)| is_shown(column.id)).collect();
     let award = rules.award();
     let result_text = award.map_or("result", |_| "state delegate equivalents");
+    // The result of a plain vote would repeat its one column.
+    let shows_result = award.is_some() || form.result_sum().columns().count() != 1;
     let header = columns.iter().map(|(_, column)| column.name.as_str());
     let header = std::iter::once("candidate")
         .chain(header)
-        .chain([result_text]);
+        .chain(shows_result.then_some(result_text));
     let rows = rows.into_iter().filter_map(|row| {
         let number = |(index, _): &(usize, _)| row.numbers.get(*index).copied().unwrap_or(0);
         let numbers = columns.iter().map(|column| number(column).to_string());
@@ -424,7 +426,8 @@ pub(crate) fn contest_totals<'r>(
         };
         let name = describe::group(rules, row.group.as_ref()?);
         let cells = std::iter::once(name).chain(numbers);
-        Some(cells.chain([result_text]).collect::<Vec<_>>())
+        let result = shows_result.then_some(result_text);
+        Some(cells.chain(result).collect::<Vec<_>>())
     });
     table(header, rows)
 }
