@@ -198,7 +198,7 @@ fn verify_notices_an_early_archive_over_a_later_one() {
         write_log(&fixture, leaves, folder.path());
         let text = verify(folder.path().to_str().unwrap(), &fixture, 11);
         assert!(
-            text.contains("has later records than its checkpoint"),
+            text.contains("has later entries than its checkpoint"),
             "{text}"
         );
     }

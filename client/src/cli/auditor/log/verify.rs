@@ -2,7 +2,7 @@
 
 use std::path::Path;
 
-use admin::auditor::log::download::{ActivationProof, download, fetch_bundle};
+use admin::auditor::log::download::{ActivationProof, fetch_bundle};
 use admin::auditor::log::folder::{BUNDLE_FOLDER, Folder, RESULTS_FOLDER};
 use admin::auditor::log::folder_bundle;
 use admin::auditor::log::source::LogLocation;
@@ -19,13 +19,13 @@ use crate::cli::auditor::results::{RowJson, contest_totals, row_json};
 use crate::cli::shared::args::{BundleFlags, NetworkAndBundleFlags};
 use crate::cli::shared::{Advise, CliResult, Exit, OrFail, Output, ReadKeyFlag, trust, warn};
 
-pub(in crate::cli) const LATER_LEAVES_WARNING: &str = "The archive has later records than its checkpoint covers, and they were not \
+pub(in crate::cli) const LATER_LEAVES_WARNING: &str = "The archive has later entries than its checkpoint covers, and they were not \
     checked. An earlier copy was put over a later one, or a copy was interrupted; `tally log archive` completes it.";
 
-/// Verify the whole log from its leaves: every signature, every rule, every total.
+/// Verify the whole log from its entries: every signature, every rule, every total.
 #[derive(Debug, Args)]
 #[command(after_help = "\
-The leaves are read from a folder that `tally log archive` wrote, from a web server that has such a
+The entries are read from a folder that `tally log archive` wrote, from a web server that has such a
 folder, or from the nodes. The command compares them with the tree that a majority of the nodes has
 cosigned, and applies them by the same rules as the nodes. Each error names the file.
 
@@ -34,7 +34,7 @@ election as the one in --bundle, if that is given. Give the fingerprint as it wa
 the night: without it the bundle itself is not checked.
 
 Exit codes: 0 if the log is valid, 10 if signed content is wrong, 11 if a file is missing or cut
-short, if the folder has later leaves than its checkpoint covers, or without a fingerprint.
+short, if the folder has later entries than its checkpoint covers, or without a fingerprint.
 
 Examples:
   tally log verify --from night-log --fingerprint CODE
@@ -145,7 +145,7 @@ impl LogSource {
         let _progress = source::progress(output, "fetching", &election);
         let names: Vec<String> = sources.iter().map(LogLocation::name).collect();
         let folder = Folder::in_memory(names.join(","));
-        let archive = download(folder, &sources, &bundle, &election).await?;
+        let archive = source::download_newest(folder, &sources, &bundle, &election).await?;
         let folder = archive.folder();
         let (bundle, election) = folder_bundle::open_reusing(folder, &election)
             .map_err(|error| verify_failure(folder.path(), &error))?;
@@ -171,7 +171,7 @@ pub(in crate::cli) struct Verdict {
     #[serde(skip_serializing_if = "Vec::is_empty")]
     contests: Vec<ContestJson>,
     #[serde(skip)]
-    has_canary: bool,
+    counts_test_line: bool,
     /// One table, or one for each contest below its name.
     #[serde(skip)]
     tables: Vec<String>,
@@ -186,8 +186,7 @@ struct ContestJson {
 
 impl Verdict {
     pub(in crate::cli) fn new(log: &ValidLog, election: &Election, trust: &BundleFlags) -> Self {
-        let version = election.latest_version();
-        let rules = version.rules();
+        let rules = election.latest_version().rules();
         let mut contests = Vec::new();
         let mut tables = Vec::new();
         for part in rules.contests_in_order() {
@@ -217,28 +216,28 @@ impl Verdict {
             statewide: log.statewide.iter().map(|it| row_json(rules, it)).collect(),
             sentences: sentences(log, election, trust),
             contests,
-            has_canary: version.roster().units().any(|unit| unit.id.is_canary()),
+            counts_test_line: log.has_test_line_reported,
             tables,
         }
     }
 
     pub(in crate::cli) fn text(&self) -> String {
-        let canary = "; here the canary counts as a precinct";
+        let remark = "; here the test line counts as a precinct";
         format!(
-            "{}\nroot {}\ncosigned by {}\n{} precincts reported, {} under review{}\n{}",
+            "{}\nroot hash {}\nsigned by {}\n{} precincts reported, {} under review{}\n{}",
             self.sentences.join("\n"),
             self.root,
             self.signers.join(", "),
             self.units_reported,
             self.units_held,
-            if self.has_canary { canary } else { "" },
+            if self.counts_test_line { remark } else { "" },
             self.tables.join("\n"),
         )
     }
 }
 
 fn sentences(log: &ValidLog, election: &Election, trust: &BundleFlags) -> Vec<String> {
-    let leaves = log.size;
+    let size = log.size;
     let manifest = log.manifest_version;
     let cosigners = match log.level {
         ReceiptLevel::Receipt => "a majority of the nodes",
@@ -246,9 +245,11 @@ fn sentences(log: &ValidLog, election: &Election, trust: &BundleFlags) -> Vec<St
     };
     let mut sentences = vec![
         format!(
-            "\u{2713} All {leaves} leaves comply with the rules, and all their signatures are valid."
+            "\u{2713} All {size} entries of the log comply with the rules, and all their signatures are valid."
         ),
-        format!("\u{2713} Their root was cosigned by {cosigners}, as of manifest {manifest}."),
+        format!(
+            "\u{2713} The log was signed by {cosigners}, with the keys in version {manifest} of the manifest."
+        ),
     ];
     let rules = election.latest_version().rules();
     let edits = log.amendment_edits.iter().map(|edit| edit.in_words(rules));

@@ -36,6 +36,8 @@ pub struct ValidLog {
     pub manifest_version: u64,
     /// Units with a current report.
     pub reported_units: u64,
+    /// Whether `reported_units` includes the test line.
+    pub has_test_line_reported: bool,
     /// Units under review.
     pub units_under_review: u64,
     /// The sums of the contest, as reported.
@@ -162,6 +164,11 @@ fn verify_with<R>(
     let view = View::new(&state);
     let counts = view.unit_counts()?;
     let results = view.results_for_readers(Basis::Reported)?;
+    let roster = election.latest_version().roster();
+    let mut has_test_line_reported = false;
+    for unit in roster.units().filter(|unit| roster.is_test_line(unit)) {
+        has_test_line_reported |= view.head(&unit.id)?.is_some();
+    }
     let valid_log = ValidLog {
         size: tree.size(),
         root: view.root()?,
@@ -169,6 +176,7 @@ fn verify_with<R>(
         cosigners: cosignatures.cosigners,
         manifest_version: cosignatures.manifest_version,
         reported_units: counts.reported,
+        has_test_line_reported,
         units_under_review: counts.held,
         amendment_edits: view.edits()?,
         statewide: results.map_or_default(|results| results.statewide),
