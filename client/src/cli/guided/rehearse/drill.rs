@@ -52,6 +52,13 @@ pub(super) fn prepare(
         .run(output)
 }
 
+/// Whether the chairs had finished before this start. If the drill cannot be read, [`play`] reports that.
+pub(super) fn has_ended(rehearsal: &Rehearsal) -> bool {
+    let folder = rehearsal.folder.path(DRILL_FOLDER);
+    let drill = Drill::open(&folder, rehearsal.fingerprint());
+    drill.and_then(|it| it.has_ended()).is_ok_and(|ended| ended)
+}
+
 /// Plays the drill to its end, and shows the score.
 pub(super) fn play(output: Output, rehearsal: &Rehearsal) -> CliResult<()> {
     let folder = rehearsal.folder.path(DRILL_FOLDER);

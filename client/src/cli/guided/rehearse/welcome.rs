@@ -76,9 +76,10 @@ impl Rehearse {
             manual_url: manual.map(|_| format!("http://{health}/{MANUAL_PATH}/index.html")),
             print_url: format!("http://{health}/{}/index.html", documents.pdf_url_path),
         };
+        let has_drill_ended = self.drill && drill::has_ended(rehearsal);
         output.print_result("tally.rehearsal/v1", &welcome, || {
             let text = if self.drill {
-                welcome.drill_text(rehearsal, self.import.protections.embargo)
+                welcome.drill_text(rehearsal, self.import.protections.embargo, has_drill_ended)
             } else {
                 welcome.text(rehearsal, proxy)
             };
@@ -129,7 +130,12 @@ impl Welcome {
         desks.collect::<Vec<_>>().join("\n")
     }
 
-    fn drill_text(&self, rehearsal: &Rehearsal, has_embargo: bool) -> String {
+    fn drill_text(&self, rehearsal: &Rehearsal, has_embargo: bool, has_ended: bool) -> String {
+        let chairs = if has_ended {
+            "The scripted chairs have finished, and the desks are open."
+        } else {
+            "Scripted chairs are reporting now, and some make mistakes."
+        };
         let unpublished =
             "\n   The public gets no figure until both publishers choose \"Show results\".";
         format!(
@@ -137,6 +143,7 @@ impl Welcome {
             title = rehearsal.election.latest_version().rules().title(),
             readers = self.readers,
             health = self.health,
+            chairs = chairs,
             publication = if has_embargo { unpublished } else { "" },
             desks = self.desk_lines(),
             folder = shell::quote_path(rehearsal.folder.root().components().as_path()),
