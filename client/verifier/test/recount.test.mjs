@@ -10,7 +10,9 @@ import { fileURLToPath } from "node:url";
 import { fromUtf8, parseFingerprint, utf8 } from "../dist/index.js";
 import { entriesPath, openArchive } from "../dist/recount/archive.js";
 import { Course } from "../dist/recount/course.js";
+import { Differences } from "../dist/recount/differences.js";
 import { recount } from "../dist/recount/index.js";
+import { Night } from "../dist/recount/night.js";
 import { Precincts } from "../dist/recount/precincts.js";
 import { Records } from "../dist/recount/records.js";
 
@@ -106,6 +108,17 @@ test("recount lists withheld precincts, and reports that do not count", () => {
     /Not published, and in no sum:\n +precinct plant \(Plant\)\n–/,
     uncounted,
   );
+});
+
+test("recount confirms nothing if no figures are published, and still names a difference", ({ mock }) => {
+  mock.method(Night.prototype, "isPublished", () => false);
+  const file = caucus("early");
+  check(run("caucus", [file]), 10, "NOT CONFIRMED");
+  // No recorded file is of an embargo, so this one is taken to agree.
+  mock.method(Differences.prototype, "add", () => {});
+  const result = run("caucus", [file]);
+  check(result, 11, "– No precinct's figures are published.", "no published results to confirm yet");
+  assert.doesNotMatch(result.text, /CONFIRMED|✓ The figures/);
 });
 
 test("recount judges an older file by the log of its time, and names the precincts with newer records", () => {
@@ -423,7 +436,7 @@ test("recount.mjs confirms a night, and gives a cause and a remedy for each wron
   const otherPin = ["--fingerprint", fingerprint("contests")];
   const wrong = [
     [[archive, results], 2, "--fingerprint is missing"],
-    [[archive, ...pin], 11, "lacks `results/results.json`"],
+    [[archive, ...pin], 11, /lacks `results\/results.json`.*now: the archive is probably unfinished/s],
     [pin, 2, "needs an archive"],
     [[archive, results, "--bundle", ...pin], 2, "--bundle"],
     [[archive, results, "--fingerprint", "ABCD"], 2, "mistyped"],

@@ -29,6 +29,14 @@ const MARKS = { passed: "✓", failed: "✗", not_checked: "–" };
 /** One wrong figure differs in several sums, and a wrong file in all of them. */
 const MAX_DIFFERENCES = 20;
 
+/** An embargo withholds thousands of precincts. */
+const MAX_PRECINCTS = 20;
+
+const NOTHING_PUBLISHED = [
+  "The log is valid, and there are no published results to confirm yet.",
+  "When results are published, run `tally log archive` and this recount again.",
+];
+
 const CONFIRMED = [
   "CONFIRMED: these results count the right record of every precinct, and have its figures, their sums and the status.",
   "Only the data of the files named above were compared, and none of their sentences. Compare a page or a press file yourself.",
@@ -56,7 +64,7 @@ export function recount(folder: Folder, files: ResultsFile[], pinned: Fingerprin
 function ownResults(folder: Folder, { election, entries }: Archive): Published[] {
   const contests = latest(election).rules?.contests ?? [];
   const folders = contests.length > 0 ? contests.map(({ id }) => `results/contest/${id}`) : ["results"];
-  const again = `write the archive again with the newest \`tally log archive\`, or name the files of ${EXPORT}`;
+  const again = `the archive is probably unfinished: run \`tally log archive\` again. If that does not help, update \`tally\`, or name the files of ${EXPORT}`;
   return folders.map((place, at) => {
     const name = `${place}/results.json`;
     let bytes: Uint8Array;
@@ -79,6 +87,7 @@ export function compare(records: Records, published: Published[]): Report {
   const lines: string[] = [];
   const unproven: string[] = [];
   let differences = 0;
+  let hasFigures = false;
   for (const size of new Set(published.map((file) => file.size))) {
     const precincts = new Precincts(records, size);
     const { night } = precincts;
@@ -90,6 +99,7 @@ export function compare(records: Records, published: Published[]): Report {
     // The sentence is about the log, and must not seem to be about a false file.
     if (found === 0 || result !== "passed") lines.push(`${MARKS[result]} ${sentence}`);
     lines.push(...remarks(precincts, contests).map((remark) => `${MARKS.not_checked} ${remark}`));
+    hasFigures ||= contests.some((contest) => publishedUnits(contest).length > 0);
     differences += found + Number(result === "failed");
     unproven.push(...contests.flatMap(({ isFinalUnproven, file }) => (isFinalUnproven ? `\`${file.name}\`` : [])));
   }
@@ -100,6 +110,7 @@ export function compare(records: Records, published: Published[]): Report {
     ];
     return { lines: [...lines, "", ...verdict], exit: EXIT.incomplete };
   }
+  if (differences === 0 && !hasFigures) return { lines: [...lines, "", ...NOTHING_PUBLISHED], exit: EXIT.incomplete };
   if (differences === 0) return { lines: [...lines, "", ...CONFIRMED], exit: EXIT.done };
   const verdict = [
     `NOT CONFIRMED: ${counted(differences, "difference")} between the published results and the log.`,
@@ -143,15 +154,15 @@ function aboutArchive({ election, entries, cosigners }: Archive, pinned: Fingerp
 }
 
 function aboutContest(contest: ContestRecount): string[] {
-  const { night, part, file, heads, totals } = contest;
+  const { night, part, file, totals } = contest;
   const heading = ["", `${file.name}: ${part.name ?? night.rules.title}, at ${night.size} leaves`];
   const { found } = contest.differences;
   if (found.length > 0) {
-    const more = found.length > MAX_DIFFERENCES ? [`and ${found.length - MAX_DIFFERENCES} more`] : [];
-    return [...heading, ...[...found.slice(0, MAX_DIFFERENCES), ...more].map((line) => `  ${MARKS.failed} ${line}`)];
+    return [...heading, ...abridged(found, MAX_DIFFERENCES).map((line) => `  ${MARKS.failed} ${line}`)];
   }
   const units = night.unitsOf(part).filter((unit) => !night.isTestLine(unit));
-  const published = units.filter((unit) => heads.has(unit) && night.isPublished(unit));
+  const published = publishedUnits(contest);
+  if (published.length === 0) return [...heading, `  ${MARKS.not_checked} No precinct's figures are published.`];
   const rows = totals.flatMap(({ group, worth }) => {
     const isWhole = night.rules.award === null;
     const total = isWhole ? worth.above : `${rounded(worth)} state delegates`;
@@ -167,6 +178,16 @@ function aboutContest(contest: ContestRecount): string[] {
       : [`  ${MARKS.passed} National delegates by these figures: ${contest.delegates}.`]),
     ...(contest.outcome === "" ? [] : [`  ${MARKS.passed} ${contest.outcome}.`]),
   ];
+}
+
+/** The precincts whose figures are in the sums. */
+function publishedUnits({ night, part, heads }: ContestRecount): Unit[] {
+  return night.unitsOf(part).filter((unit) => !night.isTestLine(unit) && heads.has(unit) && night.isPublished(unit));
+}
+
+/** The first `max` items, and the number of the others. */
+function abridged(items: string[], max: number): string[] {
+  return items.length > max ? [...items.slice(0, max), `and ${items.length - max} more`] : items;
 }
 
 /** What a reader must know, although it is no difference. */
@@ -185,11 +206,12 @@ function remarks(precincts: Precincts, contests: ContestRecount[]): string[] {
   const open = openClaims(precincts, real).map(({ index, unit }) => `leaf ${index} of ${label(unit)}`);
   const later = night.records.all.slice(night.size);
   const changed = new Set(later.filter(changesFigures).map(({ unit }) => unit));
+  const outdated = real.filter(({ id }) => changed.has(id));
   const listed = (heading: string, items: string[]): string[] =>
     items.length === 0 ? [] : [[`${heading}:`, ...items].join("\n      ")];
   const newer = `The archive has ${counted(later.length, "newer leaf", "newer leaves")} than these results.`;
   return [
-    ...listed("Not published, and in no sum", withheld.map(label)),
+    ...listed("Not published, and in no sum", abridged(withheld.map(label), MAX_PRECINCTS)),
     ...listed(
       "Reports that do not count, and that their chair has not corrected; `tally trace PRECINCT` says why",
       others,
@@ -197,7 +219,7 @@ function remarks(precincts: Precincts, contests: ContestRecount[]): string[] {
     ...listed("Among the disputes and counts that are open", open),
     ...listed("Contests that were not recounted, because no file of them was given", missing.map(nameOf)),
     ...(later.length === 0 ? [] : [`${newer} To recount the newest results, fetch them again.`]),
-    ...listed("Precincts with newer records", real.filter(({ id }) => changed.has(id)).map(label)),
+    ...listed("Precincts with newer records", abridged(outdated.map(label), MAX_PRECINCTS)),
   ];
 }
 
