@@ -73,8 +73,7 @@ impl BackupCommand {
 #[derive(derive_more::Display, Serialize)]
 #[display(
     "{}backup of {election}, log `{origin}`, fingerprint {fingerprint}\n\
-     taken {}, {leaves} leaves, root {root}\n\
-     checkpoint of {level} level, as of manifest {manifest}\n\
+     taken {}, {leaves} entries, root hash {root}\n\
      {files} files, {bytes} bytes",
     if *kind == ElectionKind::Rehearsal.as_str() { "REHEARSAL: " } else { "" },
     timestamp(UnixSeconds::new(*taken))
@@ -154,6 +153,6 @@ fn verify(
     // The verification reports an inventory that cannot be read.
     let inventory = read_inventory(file).ok();
     let leaves = inventory.and_then(|it| it.leaf_count.get().try_into().ok());
-    let _progress = leaves.map(|leaves| Progress::start(output, "verifying", leaves, "leaves"));
+    let _progress = leaves.map(|leaves| Progress::start(output, "verifying", leaves, "entries"));
     backup::verify(file, fingerprint)
 }

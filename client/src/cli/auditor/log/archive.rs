@@ -122,7 +122,7 @@ impl Archive {
         output.print_result("tally.log-archived/v1", &archived, || {
             let folder = &archived.folder;
             let summary = format!(
-                "{} leaves in `{folder}`, {} of them new",
+                "{} entries in `{folder}`, {} of them new",
                 archived.leaves, archived.new
             );
             if !has_page || embargo != Embargo::Absent {
