@@ -16,7 +16,6 @@ const FIRST_NIGHT: &str = "  \
   key        Print the chairs' cards, and replace a lost card
   doctor     Check the cluster, and explain how to fix problems
   status     Show whether chairs get receipts, and the state of every node
-  submit     Report a precinct's figures, and get a receipt
   review     Decide about a precinct under review
   publish    Show results on the results page and in the feeds
   results    Show every candidate's votes or delegates
