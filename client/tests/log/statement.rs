@@ -115,7 +115,7 @@ fn statement_says_what_came_later_and_names_the_one_that_it_replaces() {
     let later = log.copy_cosigned_by(&[2, 3]);
     let (exit, output) = statement(&later, "Asia/Tokyo");
     assert!(
-        exit == 0 && output.contains("Now:\n1 of 9 precincts"),
+        exit == 0 && output.contains("Now:\nPaper sheets: 1 of 9"),
         "{output}"
     );
     let reprint = text_of(&later);
