@@ -28,9 +28,9 @@ Exit codes:
   1   failed; the message says why
   2   the command line is wrong, or a file cannot be read
   10  the results differ from the log, or the archive is not valid
-  11  the recount cannot decide or cannot prove a final outcome, no figures are published, a
-      file of the archive is missing or cut short, the archive has later entries than its
-      checkpoint covers, or this program is too old`;
+  11  the recount cannot decide or cannot prove a final outcome, a file of the archive is
+      missing or cut short, the archive has later entries than its checkpoint covers, or this
+      program is too old`;
 
 /** @type {(why: string) => Problem} */
 const wrongCommand = (why) => new Problem(EXIT.usage, "the command line is wrong", why, `run ${USAGE}`);

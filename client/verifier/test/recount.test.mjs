@@ -117,7 +117,7 @@ test("recount confirms nothing if no figures are published, and still names a di
   // No recorded file is of an embargo, so this one is taken to agree.
   mock.method(Differences.prototype, "add", () => {});
   const result = run("caucus", [file]);
-  check(result, 11, "– No precinct's figures are published.", "no published results to confirm yet");
+  check(result, 0, "– No precinct's figures are published.", "no published results to confirm yet");
   assert.doesNotMatch(result.text, /CONFIRMED|✓ The figures/);
 });
 

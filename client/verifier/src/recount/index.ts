@@ -110,8 +110,8 @@ export function compare(records: Records, published: Published[]): Report {
     ];
     return { lines: [...lines, "", ...verdict], exit: EXIT.incomplete };
   }
-  if (differences === 0 && !hasFigures) return { lines: [...lines, "", ...NOTHING_PUBLISHED], exit: EXIT.incomplete };
-  if (differences === 0) return { lines: [...lines, "", ...CONFIRMED], exit: EXIT.done };
+  const agreement = hasFigures ? CONFIRMED : NOTHING_PUBLISHED;
+  if (differences === 0) return { lines: [...lines, "", ...agreement], exit: EXIT.done };
   const verdict = [
     `NOT CONFIRMED: ${counted(differences, "difference")} between the published results and the log.`,
     "Fetch the results again. If they still differ, keep them and the archive, and tell the party.",
