@@ -7,7 +7,7 @@ use std::path::Path;
 
 use cluster_client::random::Random;
 use cluster_client::{CliError, CliResult, file_io};
-use receipt::leaf::{Enrol, KeyPurpose};
+use receipt::leaf::{Enrol, KeyPurpose, Role};
 use receipt::{
     Election, Header, Leaf, Manifest, NodeLine, PersonKey, RecoveredPrefix, VersionStart,
 };
@@ -26,8 +26,8 @@ pub struct RecoveryVersion {
 /// Makes the version that continues the log after these leaves.
 ///
 /// It follows the last manifest among the leaves. Versions of the bundle that came into force after the
-/// leaves are listed as lost. People whom the leaves have enrolled are listed too, because the nodes
-/// check the order to begin against this version before they have any leaf.
+/// leaves are listed as lost. Administrators whom the leaves have enrolled are listed too, because the
+/// nodes check the order to begin against this version before they have any leaf.
 pub fn recovery_version<L: AsRef<[u8]>>(
     election: &Election,
     leaves: &[L],
@@ -98,6 +98,9 @@ pub fn write_unsigned(folder: &Path, manifest: &Manifest, policies: &[String; 2]
 }
 
 /// The keys that a version lists if it continues these leaves. `previous` is the last version among them.
+///
+/// Only the administrators change. The nodes import the leaves, so every other enrolment and replacement stays
+/// in force without a line. The keys of a large headquarters would not fit into a manifest.
 pub fn restored_keys<L: AsRef<[u8]>>(previous: &Manifest, leaves: &[L]) -> Vec<PersonKey> {
     let entries = leaves.iter().map(|leaf| Leaf::parse_entry(leaf.as_ref()));
     let enrolments = entries.filter_map(|entry| match entry {
@@ -107,12 +110,11 @@ pub fn restored_keys<L: AsRef<[u8]>>(previous: &Manifest, leaves: &[L]) -> Vec<P
     apply_enrolments(previous.keys.clone(), enrolments.collect())
 }
 
-/// The people of headquarters, including those who were enrolled after the last version. Each of these
-/// takes the place of the person whom they replaced. A revoked key may stay listed: that does not make it
-/// valid again, and each role needs enough people.
+/// Adds the enrolled administrators. Each takes the place of the administrator whom they replaced. A revoked
+/// key may stay listed: that does not make it valid again, and each role needs enough people.
 fn apply_enrolments(mut people: Vec<PersonKey>, enrolments: Vec<Enrol>) -> Vec<PersonKey> {
     for enrol in enrolments {
-        let KeyPurpose::Role(role) = enrol.purpose else {
+        let KeyPurpose::Role(role @ Role::Admin) = enrol.purpose else {
             continue;
         };
         let key = enrol.key;
@@ -132,24 +134,24 @@ fn apply_enrolments(mut people: Vec<PersonKey>, enrolments: Vec<Enrol>) -> Vec<P
 #[cfg(test)]
 mod tests {
     use caucus::SubmissionId;
-    use receipt::leaf::{KeyReference, Role, StatedReason};
+    use receipt::leaf::{KeyReference, StatedReason};
     use tlog::{KeyName, SignerKey};
 
     use super::*;
 
-    fn admin(name: &str, seed: u8) -> PersonKey {
+    fn person(role: Role, name: &str) -> PersonKey {
+        let seed = *sha256(name.as_bytes()).as_bytes();
+        person_with_seed(role, name, seed)
+    }
+
+    fn person_with_seed(role: Role, name: &str, seed: [u8; 32]) -> PersonKey {
         let name = KeyName::parse(name).unwrap();
-        let key = SignerKey::from_seed(name, [seed; 32]).verifier().clone();
-        let role = Role::Admin;
+        let key = SignerKey::from_seed(name, seed).verifier().clone();
         PersonKey { role, key }
     }
 
-    /// Otherwise, if all administrators were replaced, no administrator could order the log to continue.
-    #[test]
-    fn recovering_lists_enrolled_keys_in_place_of_replaced_ones() {
-        let one = admin("desk/hq/admin-1", 1);
-        let two = admin("desk/hq/admin-2", 2);
-        let enrol = |person: &PersonKey, replaces: Option<&PersonKey>| Enrol {
+    fn enrol(person: &PersonKey, replaces: Option<&PersonKey>) -> Enrol {
+        Enrol {
             header: Header {
                 election: caucus::ElectionId::parse("desk").unwrap(),
                 genesis: None,
@@ -158,16 +160,33 @@ mod tests {
             },
             purpose: KeyPurpose::Role(person.role),
             key: person.key.clone(),
-            replaces: replaces.map(|person| KeyReference {
-                name: person.key.name().clone(),
-                id: person.key.id(),
-            }),
+            replaces: replaces.map(|person| KeyReference::from(&person.key)),
             reason: StatedReason::parse("lost").unwrap(),
-        };
-        let rekeyed = admin("desk/hq/admin-1", 3);
-        let other = admin("desk/hq/admin-3", 4);
+        }
+    }
+
+    /// Otherwise, if all administrators were replaced, no administrator could order the log to continue.
+    #[test]
+    fn recovering_lists_enrolled_keys_in_place_of_replaced_ones() {
+        let one = person(Role::Admin, "desk/hq/admin-1");
+        let two = person(Role::Admin, "desk/hq/admin-2");
+        let rekeyed = person_with_seed(Role::Admin, "desk/hq/admin-1", [3; 32]);
+        let other = person(Role::Admin, "desk/hq/admin-3");
         let enrolments = vec![enrol(&rekeyed, None), enrol(&other, Some(&two))];
         let people = apply_enrolments(vec![one, two], enrolments);
         assert_eq!(people, [rekeyed, other]);
+    }
+
+    /// A line for each of these cards would exceed the size of a manifest.
+    #[test]
+    fn apply_enrolments_lists_no_card_of_a_large_headquarters() {
+        let listed = vec![person(Role::Publisher, "desk/hq/publisher-1")];
+        let roles = [Role::Operator, Role::Reviewer, Role::Publisher];
+        let cards = (1..=1_000).zip(roles.into_iter().cycle());
+        let enrolments = cards
+            .map(|(number, role)| person(role, &format!("desk/person/{number}")))
+            .map(|holder| enrol(&holder, None));
+        let people = apply_enrolments(listed.clone(), enrolments.collect());
+        assert_eq!(people, listed);
     }
 }
