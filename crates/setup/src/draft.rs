@@ -14,6 +14,10 @@ use tlog::{Hash, Origin, UnixSeconds, VerifierKey, sha256};
 use super::error::Error;
 use super::size::{check_roster_bytes, check_size};
 
+/// The most bytes of a manifest's text when keys are added. The other 16 KiB of a note are room for up to 7 KiB of
+/// signatures, and for what a recovery adds: its own lines, longer names of nodes, and enrolled administrators.
+const MAX_RECOVERABLE_BYTES: usize = 32 * 1024;
+
 /// Everything that a manifest states and names.
 #[derive(Debug, Clone)]
 pub struct ManifestParts {
@@ -86,6 +90,10 @@ pub fn draft(
     let bytes = new_draft.files.roster.len() + new_draft.files.roll.len();
     check_roster_bytes(parts.roster.unit_count(), bytes)?;
     check_manifest(&new_draft.manifest)?;
+    // An earlier release may have written a larger version, and its nodes must stay replaceable.
+    if before.is_none_or(|before| parts.people.len() > before.keys.len()) {
+        check_recoverable(&new_draft.manifest)?;
+    }
     if let Some(before) = before {
         check_succession(before, &new_draft.manifest)?;
     }
@@ -179,7 +187,6 @@ pub(super) fn set_policy_hashes(content: &mut Manifest) -> [String; 2] {
 pub(super) fn check_manifest(content: &Manifest) -> Result<(), Error> {
     let text = content.text();
     let limits = tlog::Limits::MANIFEST;
-    // The signatures are added later. There is room for thirty-two with the longest names.
     let bytes = text.len();
     let lines = text.lines().count();
     if bytes > limits.bytes || lines > limits.lines {
@@ -189,6 +196,18 @@ pub(super) fn check_manifest(content: &Manifest) -> Result<(), Error> {
         )));
     }
     Leaf::parse_text(&text).map_err(|error| Error::BadManifest(error.to_string()))?;
+    Ok(())
+}
+
+/// Refuses a manifest that leaves no room for its signatures and for a recovery.
+pub(super) fn check_recoverable(manifest: &Manifest) -> Result<(), Error> {
+    let bytes = manifest.text().len();
+    if bytes > MAX_RECOVERABLE_BYTES {
+        return Err(Error::BadManifest(format!(
+            "it has {bytes} bytes, and a recovery needs it to have at most {MAX_RECOVERABLE_BYTES}; \
+             list fewer people, and add the others with `tally enrol`"
+        )));
+    }
     Ok(())
 }
 

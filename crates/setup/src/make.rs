@@ -10,7 +10,9 @@ use receipt::{
 };
 use tlog::{CosignerKey, Hash, KeyName, Origin, SignedNote, SignerKey, UnixSeconds, b64};
 
-use super::draft::{Files, ManifestParts, build_draft, check_roster_fit, hash, roll_error};
+use super::draft::{
+    Files, ManifestParts, build_draft, check_recoverable, check_roster_fit, hash, roll_error,
+};
 use super::error::Error;
 use super::plan::{NodePlan, Plan};
 use super::size::check_roster_size;
@@ -138,6 +140,7 @@ pub fn assemble(
         roll: make_roll(&keys.units)?,
     };
     let draft = build_draft(&parts, None, random.id(), now);
+    check_recoverable(&draft.manifest)?;
     let text = draft.manifest.text();
     let signers = keys.people.get(&Role::Authority).into_iter().flatten();
     let signatures = signers
