@@ -334,6 +334,17 @@ mod tests {
         make(plan(9), &mut SeededRandom::new(seed), UnixSeconds::new(50)).unwrap()
     }
 
+    /// These keys fit into a note, but leave too little room in it.
+    #[test]
+    fn make_with_people_refuses_manifest_without_room_for_recovery() {
+        let operators = (1..=450).map(|number| format!("operator-{number}"));
+        let names = NamesByRole::from([(Role::Operator, operators.collect())]);
+        let random = &mut SeededRandom::new(1);
+        let election = make_with_people(plan(9), &names, random, UnixSeconds::new(50));
+        let message = election.err().unwrap().to_string();
+        assert!(message.contains("a recovery needs"), "{message}");
+    }
+
     #[test]
     fn a_made_election_opens_under_its_own_fingerprint_and_no_other() {
         let other = test_election(2);
