@@ -18,7 +18,7 @@
 
 use std::collections::{BTreeMap, BTreeSet};
 
-use caucus::{PoolId, UnitId, UnitKind, words};
+use caucus::{PoolId, Unit, UnitId, UnitKind, words};
 use serde::Serialize;
 use tlog::LeafIndex;
 
@@ -149,11 +149,14 @@ fn changes_by_unit<'a>(
         unit_changes.insert((change.leaf, change.kind, change.time));
     }
     let pools = changed_pools(publication, changes);
-    for row in &publication.units {
-        let Some(leaves) = pool_of(publication, &row.unit).and_then(|pool| pools.get(pool)) else {
+    if pools.is_empty() {
+        return units;
+    }
+    for unit in publication.roster.units() {
+        let Some(leaves) = pool_of(unit).and_then(|pool| pools.get(pool)) else {
             continue;
         };
-        let unit_changes = units.entry(&row.unit).or_default();
+        let unit_changes = units.entry(&unit.id).or_default();
         for (leaf, time) in leaves {
             let mut logged_changes = unit_changes.iter();
             if !logged_changes.any(|(other, kind, _)| other == leaf && kind.changes_pool()) {
@@ -164,8 +167,8 @@ fn changes_by_unit<'a>(
     units
 }
 
-fn pool_of<'a>(publication: &'a Publication, unit: &UnitId) -> Option<&'a PoolId> {
-    match &publication.roster.unit(unit)?.kind {
+const fn pool_of(unit: &Unit) -> Option<&PoolId> {
+    match &unit.kind {
         UnitKind::Precinct { .. } => None,
         UnitKind::Satellite { pool } => Some(pool),
     }
@@ -179,12 +182,12 @@ fn changed_pools<'a>(
 ) -> BTreeMap<&'a PoolId, Vec<(LeafIndex, u64)>> {
     let mut pool_changes: BTreeMap<&PoolId, Vec<(LeafIndex, u64)>> = BTreeMap::new();
     for change in changes.iter().filter(|change| change.kind.changes_pool()) {
-        let is_removed = publication.roster.unit(&change.unit).is_none();
-        let pool = pool_of(publication, &change.unit);
-        let pools = publication.rules.pools().iter().map(|pool| &pool.id);
-        for pool in pools.filter(|id| is_removed || Some(*id) == pool) {
-            let leaf = (change.leaf, change.time);
-            pool_changes.entry(pool).or_default().push(leaf);
+        let unit = publication.roster.unit(&change.unit);
+        for pool in publication.rules.pools() {
+            if unit.is_none_or(|unit| pool_of(unit) == Some(&pool.id)) {
+                let leaf = (change.leaf, change.time);
+                pool_changes.entry(&pool.id).or_default().push(leaf);
+            }
         }
     }
     pool_changes
