@@ -104,6 +104,10 @@ pub(super) fn check_votes(tree: &UnitTree<'_>, contest: &Contest<'_>, problems: 
         let mut missing = BTreeSet::new();
         for (count_type, units) in &units_by_type {
             let own_cells = cells.get(count_type);
+            // `units` includes the selection's own, so a part with as many lacks none.
+            if own_cells.is_some_and(|it| it.0.values().any(|part| part.len() == units.len())) {
+                continue;
+            }
             let units = units.iter().copied();
             let units = units.filter(|unit| own_cells.is_none_or(|it| !it.has(unit)));
             missing.extend(units.map(|unit| (unit, *count_type)));
@@ -234,8 +238,9 @@ fn check_complete(
     problems: &mut Vec<Problem>,
 ) {
     let district_units = tree.leaf_units(district).unwrap_or_default();
-    for unit in tree.units().filter(|unit| tree.is_leaf(unit)) {
-        let is_in_district = district_units.contains(unit.id.as_str());
+    let units = tree.units().enumerate();
+    for (position, unit) in units.filter(|(_, unit)| tree.is_leaf(unit)) {
+        let is_in_district = district_units.contains(&position);
         for (count_type, units) in units_by_type {
             let has_cell = units.contains(unit.id.as_str());
             let (problem, what) = match total_status(unit) {

@@ -1,13 +1,14 @@
 //! The reporting units and their parts. Here a unit is any area: the standard's `GpUnit`, a geopolitical unit.
 
-use std::collections::{BTreeSet, HashMap, HashSet};
+use std::collections::{BTreeSet, HashMap};
 
 use super::{Problem, ProblemKind};
 use crate::nist::input::{File, GpUnit};
 
 /// All reporting units by id.
 pub(super) struct UnitTree<'a> {
-    units: HashMap<&'a str, &'a GpUnit>,
+    /// Each with its position in `sorted_units`.
+    units: HashMap<&'a str, (usize, &'a GpUnit)>,
     /// The same units, ascending by id.
     sorted_units: Vec<&'a GpUnit>,
     /// The districts of contests that are neither the scope of an election nor a part of another unit.
@@ -30,8 +31,10 @@ impl<'a> UnitTree<'a> {
         let units: HashMap<_, _> = units.map(|unit| (unit.id.as_str(), unit)).collect();
         let mut sorted_units: Vec<&GpUnit> = units.values().copied().collect();
         sorted_units.sort_unstable_by(|one, next| one.id.cmp(&next.id));
+        let positions = sorted_units.iter().copied().enumerate();
+        let units = positions.map(|(position, unit)| (unit.id.as_str(), (position, unit)));
         Self {
-            units,
+            units: units.collect(),
             sorted_units,
             districts,
         }
@@ -47,10 +50,6 @@ impl<'a> UnitTree<'a> {
         self.sorted_units.iter().copied()
     }
 
-    pub(super) fn unit(&self, id: &str) -> Option<&'a GpUnit> {
-        self.units.get(id).copied()
-    }
-
     pub(super) fn children<'u>(&self, unit: &'u GpUnit) -> impl Iterator<Item = &'u str> {
         let children = unit.composing_gp_unit_ids.iter().map(String::as_str);
         children.filter(|id| self.units.contains_key(*id))
@@ -61,41 +60,43 @@ impl<'a> UnitTree<'a> {
         self.children(unit).next().is_none() && unit.total_sub_units.is_none()
     }
 
-    /// The units without parts that belong to a unit. Returns an error if a unit occurs twice.
-    pub(super) fn leaf_units(&self, id: &str) -> Result<HashSet<&'a str>, String> {
-        let mut leaves = HashSet::new();
-        let mut visited_ids = HashSet::new();
+    /// The positions in [`Self::units`] of the units without parts that belong to a unit. Returns an error if a unit
+    /// occurs twice.
+    pub(super) fn leaf_units(&self, id: &str) -> Result<BTreeSet<usize>, String> {
+        let mut leaves = BTreeSet::new();
+        let mut visited_areas = BTreeSet::new();
         let mut pending = vec![id];
         while let Some(id) = pending.pop() {
-            let Some(unit) = self.unit(id) else { continue };
-            if !visited_ids.insert(unit.id.as_str()) {
+            let Some((position, unit)) = self.units.get(id).copied() else {
+                continue;
+            };
+            let is_new = if self.is_leaf(unit) {
+                leaves.insert(position)
+            } else {
+                visited_areas.insert(position)
+            };
+            if !is_new {
                 return Err(format!("`{id}` is part of it twice, or of itself"));
             }
-            if self.is_leaf(unit) {
-                leaves.insert(unit.id.as_str());
-            }
-            pending.extend(self.children(unit));
+            pending.extend(unit.composing_gp_unit_ids.iter().map(String::as_str));
         }
         Ok(leaves)
     }
 
     pub(super) fn check(&self, file: &File<'_>, problems: &mut Vec<Problem>) {
         for unit in self.units() {
-            match self.leaf_units(&unit.id) {
-                Ok(leaves) => self.check_unit(unit, &leaves, problems),
-                Err(what) => problems.push(Problem::new(ProblemKind::BadTree, &unit.id, what)),
-            }
+            self.check_unit(unit, problems);
         }
         let leaves_of = |id: &str| self.leaf_units(id).unwrap_or_default();
         for election in &file.election {
             let scope = leaves_of(&election.election_scope_id);
-            for unit in self.units() {
-                if self.is_leaf(unit) && !scope.contains(unit.id.as_str()) {
+            for (position, unit) in self.units().enumerate() {
+                if self.is_leaf(unit) && !scope.contains(&position) {
                     let what = "is not part of the election's scope";
                     problems.push(Problem::new(ProblemKind::BadTree, &unit.id, what));
                 }
             }
-            let mut contest_units = HashSet::new();
+            let mut contest_units = BTreeSet::new();
             for contest in &election.contest {
                 let leaves = leaves_of(&contest.election_district_id);
                 let stated_counts = (contest.sub_units_reported, contest.total_sub_units);
@@ -109,16 +110,19 @@ impl<'a> UnitTree<'a> {
         }
     }
 
-    fn completed_count(&self, leaves: &HashSet<&str>) -> usize {
-        let units = leaves.iter().filter_map(|id| self.unit(id));
+    fn completed_count(&self, leaves: &BTreeSet<usize>) -> usize {
+        let units = leaves.iter().filter_map(|it| self.sorted_units.get(*it));
         let completed_units = units.filter(|unit| total_status(unit) == Some("completed"));
         completed_units.count()
     }
 
-    fn check_unit(&self, unit: &GpUnit, leaves: &HashSet<&str>, problems: &mut Vec<Problem>) {
+    fn check_unit(&self, unit: &GpUnit, problems: &mut Vec<Problem>) {
         let stated_counts = (unit.sub_units_reported, unit.total_sub_units);
         if !self.is_leaf(unit) {
-            self.check_totals(&unit.id, stated_counts, leaves, problems);
+            match self.leaf_units(&unit.id) {
+                Ok(leaves) => self.check_totals(&unit.id, stated_counts, &leaves, problems),
+                Err(what) => problems.push(Problem::new(ProblemKind::BadTree, &unit.id, what)),
+            }
         } else if unit.sub_units_reported.is_some() {
             let what = "SubUnitsReported is present without TotalSubUnits";
             problems.push(Problem::new(ProblemKind::SubUnits, &unit.id, what));
@@ -129,7 +133,7 @@ impl<'a> UnitTree<'a> {
         &self,
         place: &str,
         (reported, total): (Option<u64>, Option<u64>),
-        leaves: &HashSet<&str>,
+        leaves: &BTreeSet<usize>,
         problems: &mut Vec<Problem>,
     ) {
         for (field, stated, actual) in [
