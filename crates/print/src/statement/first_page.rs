@@ -89,8 +89,10 @@ fn labelled_section(
 }
 
 fn precincts_text(source: &StatementFacts<'_, impl Tables>) -> Result<String, Fault> {
+    let precincts = results::precinct_summaries(source.view, &source.night.roster)?;
     let progress = |visibility| {
-        Ok::<_, Fault>(Summary::read(source.view, visibility)?.map(|it| it.progress()))
+        let summary = Summary::from_precincts(source.view, visibility, &precincts)?;
+        Ok::<_, Fault>(summary.map(|it| it.progress()))
     };
     let (all, public) = progress(Visibility::Everything)?
         .zip(progress(Visibility::Released)?)
