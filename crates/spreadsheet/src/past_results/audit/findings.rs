@@ -51,6 +51,10 @@ const EQUIVALENT_CHECKS: [FindingCode; 15] = [
     FindingCode::PoolTotalDiffers,
 ];
 
+/// How many duplicates a finding names, as in the ledger. Without a limit, the text grows with the square of the
+/// number of equal sheets.
+const MAX_NAMED_DUPLICATES: usize = 8;
+
 /// A snapshot, with everything that its checks need.
 #[derive(Clone, Copy)]
 pub(super) struct SnapshotChecks<'a> {
@@ -89,7 +93,10 @@ impl<'a> SnapshotChecks<'a> {
         if self.snapshot.equivalents == Equivalents::Absent {
             by_code.extend(EQUIVALENT_CHECKS.map(|code| (code, Vec::new())));
         }
-        by_code
+        let codes = by_code.into_iter();
+        codes
+            .map(|(code, findings)| (code, merge_by_subject(findings)))
+            .collect()
     }
 
     /// The checks that this release cannot answer, with the reason.
@@ -149,13 +156,17 @@ impl<'a> SnapshotChecks<'a> {
         }
         by_fingerprint.retain(|_, units| units.len() > 1);
         for ((_, column), units) in by_fingerprint {
+            let unnamed_count = units.len().saturating_sub(MAX_NAMED_DUPLICATES + 1);
             for unit in &units {
-                let duplicates = units.iter().filter(|other| *other != unit);
-                let duplicates: Vec<UnitId> = duplicates.cloned().collect();
-                let finding = match column {
+                let others = units.iter().filter(|other| *other != unit);
+                let duplicates: Vec<UnitId> = others.take(MAX_NAMED_DUPLICATES).cloned().collect();
+                let mut finding = match column {
                     None => Finding::duplicate_sheet(self.rules, &duplicates),
                     Some(column) => Finding::duplicate_column(self.rules, column, &duplicates),
                 };
+                if unnamed_count > 0 {
+                    finding.detail = format!("{} and {unnamed_count} more", finding.detail);
+                }
                 self.add_finding(by_code, unit, finding);
             }
         }
@@ -175,19 +186,28 @@ impl<'a> SnapshotChecks<'a> {
         }
     }
 
-    /// Records a unit's finding. If the unit already has one with this code, the new one is merged into
-    /// it.
     fn add_finding(self, by_code: &mut FindingsByCode, id: &UnitId, finding: Finding) {
-        let entries = by_code.entry(finding.code).or_default();
         let subject = FindingSubject::for_unit(self.roster, id);
-        match entries.iter_mut().find(|it| it.subject == subject) {
+        let entries = by_code.entry(finding.code).or_default();
+        entries.push(LocatedFinding { subject, finding });
+    }
+}
+
+/// Merges the later findings of each subject into its first one, and keeps the order.
+fn merge_by_subject(findings: Vec<LocatedFinding>) -> Vec<LocatedFinding> {
+    let mut merged: Vec<LocatedFinding> = Vec::new();
+    let mut positions = BTreeMap::new();
+    for LocatedFinding { subject, finding } in findings {
+        let position = *positions.entry(subject.clone()).or_insert(merged.len());
+        match merged.get_mut(position) {
             Some(earlier) => {
                 earlier.finding.cells.extend(finding.cells);
                 earlier.finding.detail = format!("{}; {}", earlier.finding.detail, finding.detail);
             }
-            None => entries.push(LocatedFinding { subject, finding }),
+            None => merged.push(LocatedFinding { subject, finding }),
         }
     }
+    merged
 }
 
 /// Finds a different number of people in the two alignments. [`findings`] does not report this for a
