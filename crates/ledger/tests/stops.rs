@@ -2,6 +2,7 @@
 
 use ledger::Release;
 use receipt::ElectionKind::Live;
+use receipt::leaf::KeyReference;
 
 use crate::common::timed::{DAY, PUBLISHERS, TimedNight};
 
@@ -33,6 +34,22 @@ fn recovery_ends_every_publication_and_keeps_every_hold() {
         let is_held_by_name = acts[1..].contains(&Some("hold"));
         assert_eq!(is_published(&night, "P-1"), !is_held_by_name, "{acts:?}");
     }
+}
+
+/// The recovering version does not list enrolled keys, because those of a large headquarters would not fit.
+#[test]
+fn recovery_keeps_an_enrolled_key_and_the_end_of_the_one_that_it_replaced() {
+    let mut night = TimedNight::new(Live, 5);
+    let new_key = night.election.key("publisher9").verifier().clone();
+    let old_key = KeyReference::from(night.election.key("publisher2").verifier());
+    let lines = format!("role publisher\nvkey {new_key}\nreplaces {old_key}\nreason ill");
+    let registrars = ["registrar1", "registrar2"];
+    assert_eq!(night.act("enrol", &lines, &registrars), "applied");
+    night.recover();
+    let lines = "scope all\nreason test";
+    assert_eq!(night.act("publish", lines, &PUBLISHERS), "revoked_key");
+    let publishers = ["publisher1", "publisher9"];
+    assert_eq!(night.act("publish", lines, &publishers), "applied");
 }
 
 #[test]
