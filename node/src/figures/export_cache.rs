@@ -37,8 +37,8 @@ pub(crate) struct ExportCache {
     by_contest: ResponseCache<Option<ContestId>, ExportSet>,
     /// One publication for each contest, all from one size of the log.
     all_contests: ResponseCache<(), Vec<Arc<ExportSet>>>,
-    /// Only one file is written at a time, because checking the largest takes a hundred megabytes of memory.
-    write_lock: tokio::sync::Mutex<()>,
+    /// Only one file is written at a time, because checking the largest takes gigabytes of memory.
+    write_lock: Arc<tokio::sync::Mutex<()>>,
 }
 
 /// The publication at one size of the log, with the files written so far.
@@ -54,7 +54,7 @@ impl Default for ExportCache {
         Self {
             by_contest: ResponseCache::with_capacity(CACHED_CONTESTS),
             all_contests: ResponseCache::default(),
-            write_lock: tokio::sync::Mutex::default(),
+            write_lock: Arc::default(),
         }
     }
 }
@@ -112,21 +112,20 @@ pub(crate) async fn file(
     export_set: &Arc<ExportSet>,
     format: Download,
 ) -> Result<CompressedBytes, Problem> {
-    let _guard = core.api.exports.write_lock.lock().await;
-    if let Some(file) = export_set.files.lock().get(&format).cloned() {
+    if let Some(file) = export_set.written_file(format) {
         return Ok(file);
     }
-    let source = Arc::clone(export_set);
+    let guard = Arc::clone(&core.api.exports.write_lock).lock_owned().await;
+    let core = Arc::clone(core);
+    let export_set = Arc::clone(export_set);
+    // The task keeps the lock and the file, because it goes on if this caller leaves.
     let write_task = blocking::run(move || {
-        let bytes = format.write_checked(&source.publication);
-        bytes.map(CompressedBytes::new)
+        let _guard = guard;
+        let written_file = export_set.written_file(format);
+        written_file.map_or_else(|| export_set.write_file(&core, format), Ok)
     });
     let interrupted = |_panicked| ReadError::Interrupted;
-    let written = write_task.await.map_err(interrupted)?;
-    let file = written.map_err(|fault| report_failure(core, format, &fault))?;
-    let file = file.map_err(|_| Problem::internal(WRITE_FAILED))?;
-    export_set.files.lock().insert(format, file.clone());
-    Ok(file)
+    write_task.await.map_err(interrupted)?
 }
 
 /// The changes of a contest's units from leaf `cursor` on, for at most `limit` leaves. 0 means the largest page.
@@ -206,6 +205,18 @@ impl ExportSet {
             contests,
             files: Mutex::default(),
         }))
+    }
+
+    fn written_file(&self, format: Download) -> Option<CompressedBytes> {
+        self.files.lock().get(&format).cloned()
+    }
+
+    fn write_file(&self, core: &Core, format: Download) -> Result<CompressedBytes, Problem> {
+        let bytes = format.write_checked(&self.publication);
+        let bytes = bytes.map_err(|fault| report_failure(core, format, &fault))?;
+        let file = CompressedBytes::new(bytes).map_err(|_| Problem::internal(WRITE_FAILED))?;
+        self.files.lock().insert(format, file.clone());
+        Ok(file)
     }
 }
 

@@ -108,6 +108,9 @@ const RESPONSE_TIMEOUT: Duration = Duration::from_secs(20);
 /// The same for a change of members, which waits for a majority and for the previous change.
 const ORDER_TIMEOUT: Duration = Duration::from_secs(45);
 
+/// The same for a file that the node must first write. The NIST file of the largest election takes about a minute.
+const FILE_TIMEOUT: Duration = Duration::from_mins(5);
+
 /// How long a slow client may take to read the response.
 const TOTAL_TIMEOUT: Duration = Duration::from_mins(1);
 
@@ -262,7 +265,7 @@ pub(crate) const METHODS: [(&str, CallPolicy); 27] = [
     ("/tally.v1.Results/GetOutlook", CONFIRMED_BY_SERVICE),
     (
         "/tally.v1.Exports/GetExport",
-        CONFIRMED_BY_SERVICE.published_files(),
+        CONFIRMED_BY_SERVICE.published_files().writing_a_file(),
     ),
     ("/tally.v1.Exports/GetFeed", RESULTS.published_files()),
     ("/tally.v1.Canvass/GetCanvass", CONFIRMED_BY_SERVICE),
@@ -346,6 +349,12 @@ impl CallPolicy {
 
     const fn disclosing(self, disclosure: Disclosure) -> Self {
         Self { disclosure, ..self }
+    }
+
+    pub(crate) const fn writing_a_file(mut self) -> Self {
+        self.response_timeout = Some(FILE_TIMEOUT);
+        self.total_timeout = Some(FILE_TIMEOUT.saturating_add(TOTAL_TIMEOUT));
+        self
     }
 
     const fn needed_for_refill(mut self) -> Self {

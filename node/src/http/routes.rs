@@ -134,7 +134,7 @@ fn results() -> Vec<Route> {
                 "The most leaves on the page; 0, the default, is the largest page",
             )
             .returns_json("FeedPage"),
-        Route::get("/v1/exports/{format}", PUBLIC_RESULTS.published_files(), feed::file)
+        Route::get("/v1/exports/{format}", PUBLIC_RESULTS.published_files().writing_a_file(), feed::file)
             .summary("The results as a file; `nist` has all contests, the others have one")
             .contest_query()
             .returns(&[200], JSON, OpaqueJson)
@@ -347,11 +347,15 @@ fn previews() -> Vec<Route> {
         Route::get("/v1/headquarters/totals", DESK, preview::totals)
             .summary("The totals in the log that publishers can certify")
             .returns_json("NewestTotals"),
-        Route::get("/v1/headquarters/statement", DESK, statement::certified)
-            .summary("The statement of the certified result, for publishers")
-            .security(SIGNED_IN)
-            .query("paper", Enum(&["letter", "a4"]), "The size of the paper")
-            .returns_bytes(&[statement::MEDIA_TYPE]),
+        Route::get(
+            "/v1/headquarters/statement",
+            DESK.writing_a_file(),
+            statement::certified,
+        )
+        .summary("The statement of the certified result, for publishers")
+        .security(SIGNED_IN)
+        .query("paper", Enum(&["letter", "a4"]), "The size of the paper")
+        .returns_bytes(&[statement::MEDIA_TYPE]),
     ]
 }
 
