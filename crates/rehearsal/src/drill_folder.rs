@@ -23,6 +23,9 @@ use tlog::UnixSeconds;
 use crate::chairs::{PlayedStep, StepReply};
 use crate::photograph::{Album, photograph};
 
+/// The plan has every figure of every precinct, so it grows with the contests too.
+const MAX_FILE_BYTES: u64 = 2 * 1024 * 1024 * 1024;
+
 pub const PLAN_FILE: &str = "plan.json";
 /// The file with the players' numbers, for `tally headquarters chairs`.
 pub const CHAIRS_LIST: &str = "chairs.csv";
@@ -66,7 +69,7 @@ impl Drill {
     /// Fails if the plan is for another election.
     pub fn open(folder: &Path, election: Fingerprint) -> CliResult<Self> {
         let path = folder.join(PLAN_FILE);
-        let saved_plan: SavedPlan = file_io::read(&path)
+        let saved_plan: SavedPlan = file_io::read_up_to(&path, MAX_FILE_BYTES)
             .and_then(|bytes| serde_json::from_slice(&bytes).or_unreadable(&path))
             .advise("give a folder that `tally drill plan` wrote")?;
         if saved_plan.fingerprint != election.to_string() {
@@ -184,7 +187,7 @@ impl Drill {
         if !path.exists() {
             return Ok(Vec::new());
         }
-        let mut bytes = file_io::read(&path)?;
+        let mut bytes = file_io::read_up_to(&path, MAX_FILE_BYTES)?;
         let last = bytes.iter().rposition(|byte| *byte == b'\n');
         bytes.truncate(last.map_or(0, |end| end + 1));
         Ok(bytes)
