@@ -8,13 +8,13 @@ use std::path::PathBuf;
 use caucus::{ContestId, ContestRules, ElectionRules, Roster, UnitId};
 use clap::Args;
 use cluster_client::connection::Connections;
+use cluster_client::request::GetAllSheets;
 use import::comparison::{
     AddedRows, ClaimedFigures, Comparison, ContestListing, Headings, Layout, LayoutChoices,
     Listing, PLACE_KINDS, PublishedSheets, contest_template, template,
 };
 use import::election::ColumnChoice;
 use import::table::check_table;
-use proto::v1;
 use receipt::Election;
 use receipt::leaf::StatedReason;
 
@@ -273,12 +273,7 @@ async fn fetch(
     connections: &Connections,
     election: &Election,
 ) -> CliResult<(PublishedSheets, u64)> {
-    let request = v1::GetResultsRequest {
-        units: true,
-        all_contests: true,
-        ..v1::GetResultsRequest::default()
-    };
-    let results = trust::ask(connections, "fetch the results", &request).await?;
+    let results = trust::ask(connections, "fetch the results", &GetAllSheets).await?;
     if results.embargoed {
         let what = "there is nothing to compare yet: the figures are under embargo";
         return Err(CliError::new(Exit::Refused, what)

@@ -143,6 +143,24 @@ impl Request for Admit<'_> {
     }
 }
 
+/// Asks for the published figures of every precinct in every contest. They are as large as a file.
+#[derive(Debug, Clone, Copy)]
+pub struct GetAllSheets;
+
+impl Request for GetAllSheets {
+    type Answer = v1::ResultsSnapshot;
+    const SUBJECT: Subject = Subject::File;
+
+    async fn send(&self, channel: Channel, headers: MetadataMap) -> CallResult<Self::Answer> {
+        let request = v1::GetResultsRequest {
+            units: true,
+            all_contests: true,
+            ..v1::GetResultsRequest::default()
+        };
+        request.send(channel, headers).await
+    }
+}
+
 /// The start of a recovered cluster, and then its leaves.
 impl Request for Vec<v1::RecoverRequest> {
     type Answer = v1::InitResponse;
