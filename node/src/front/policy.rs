@@ -108,7 +108,7 @@ const RESPONSE_TIMEOUT: Duration = Duration::from_secs(20);
 /// The same for a change of members, which waits for a majority and for the previous change.
 const ORDER_TIMEOUT: Duration = Duration::from_secs(45);
 
-/// The same for a file that the node must first write. The NIST file of the largest election takes about a minute.
+/// The same for a file that the node must first write. The client waits as long.
 const FILE_TIMEOUT: Duration = Duration::from_mins(5);
 
 /// How long a slow client may take to read the response.
