@@ -236,6 +236,13 @@ async fn the_last_two_registrars_stay_and_a_stolen_registrars_key_is_replaced() 
         laptop.run_json(&[&close[..], &keys[..]].concat(), exit)
     };
     assert_eq!(refusal_code(&close([first, second], 4)), "revoked_key");
+    let (unit, _) = stage.unit(3).unwrap();
+    let words = ["roster", "close", unit.as_str(), "--reason", "flooded"];
+    let keys = ["--key", first, "--key", second];
+    let stderr = laptop.tally(&[&words[..], &keys[..]].concat()).stderr;
+    assert!(stderr.contains("registrar-2` is revoked"), "{stderr}");
+    assert!(stderr.contains("`tally enrol`"), "{stderr}");
+    assert!(!stderr.contains("Effect"), "{stderr}");
     assert_eq!(close([first, &new], 0)["state"], "receipted");
 }
 

@@ -2,7 +2,7 @@
 
 use std::path::Path;
 
-use caucus::UnitId;
+use caucus::{Refusal, UnitId};
 use cluster_client::Client;
 use cluster_client::answer::{Effect, Head, NodeRefusal};
 use cluster_client::connection::{Connections, NodeAddress};
@@ -14,6 +14,7 @@ use receipt::Leaf;
 use serde::Serialize;
 use tlog::SignedNote;
 
+use super::revoked_keys::advice_after_refusal;
 use super::rival::{self, RivalStatus};
 use super::{CliError, CliResult, Exit, OrFail, Output, RetryFlag, sorted_keys};
 
@@ -222,7 +223,12 @@ pub(crate) async fn deliver(
         }
         Delivery::Refused { refusal, node, .. } => {
             outbox.mark_refused(name, &refusal)?;
-            Ok(refused_result(result, refusal, node, connections))
+            let advice = if refusal.code == Refusal::RevokedKey.code() {
+                Box::pin(advice_after_refusal(connections, client.election(), note)).await
+            } else {
+                None
+            };
+            Ok(refused_result(result, refusal, advice, node, connections))
         }
         Delivery::NoReceiptYet(not_yet) => {
             if let Some((effect, leaf)) = not_yet.claimed_record {
@@ -305,21 +311,24 @@ const fn verdict(effect: Effect, has_unit: bool) -> (Exit, &'static str) {
     }
 }
 
+/// `advice` replaces the nodes' advice on the screen.
 fn refused_result(
     result: SendResult,
     refusal: NodeRefusal,
+    advice: Option<String>,
     node: usize,
     connections: &Connections,
 ) -> SendResult {
     let node = node_name(connections, node);
+    let advice = advice.unwrap_or_else(|| refusal.advice.clone());
     let suffix = match connections.addresses().count() {
         0 | 1 => "",
         _ => " and most of the others",
     };
     SendResult {
         message: format!(
-            "Refused ({}): {}\n  now: {}\n  answered by {node}{suffix}; it stays in the outbox",
-            refusal.code, refusal.message, refusal.advice,
+            "Refused ({}): {}\n  now: {advice}\n  answered by {node}{suffix}; it stays in the outbox",
+            refusal.code, refusal.message,
         ),
         outcome: Some(Outcome::Refused {
             leaf_index: refusal.leaf_index,
