@@ -108,7 +108,8 @@ pub(super) const SILENT_LEADER: Check = fault(Leader, "TallyAddressUnreachable")
 pub(super) const NO_ANSWER: Check = fault(Other, "TallyNoLeader").impact(NoAnswer);
 pub(super) const CANNOT_RECORD: Check = fault(Leader, "TallyNoLeader").impact(NoReceipts);
 pub(super) const NO_LEADER: Check = CANNOT_RECORD.remedy(
-    "start nodes until a majority runs, and check the network between their peer addresses",
+    "start nodes until a majority runs, and check the network between their peer addresses; if the nodes are \
+     lost for good, follow docs/recovery.md",
 );
 pub(super) const NO_LEADER_SEEN: Check = NO_LEADER.impact(Unknown);
 pub(super) const NOT_STARTED: Check = CANNOT_RECORD.remedy(
@@ -122,6 +123,8 @@ pub(super) const MARGIN_UNKNOWN: Check =
     NO_MARGIN.remedy("fix the problems above first, and give the addresses of all nodes");
 pub(super) const STATES_DIFFER: Check = fault(Agreement, "TallyRootMismatch");
 pub(super) const NODES_DISAGREE: Check = fault(Agreement, "TallyNoLeader");
+pub(super) const LOGS_NOT_COMPARED: Check = check(Agreement, NotChecked)
+    .remedy("run this command again when at least two nodes answer and have caught up");
 pub(super) const LINK_BROKEN: Check = fault(Links, "TallyLinkBroken");
 
 pub(super) const NODE_DOWN: Check = fault(Nodes, "TallyNodeDown").remedy(

@@ -1,6 +1,7 @@
 //! The rows that `tally doctor` selects, and nodes that have several addresses or none.
 
 use cluster_client::answer::NodeFailure;
+use proto::health::Cause;
 use proto::v1::NodeStatus;
 
 use super::{NO_MARGIN, healthy};
@@ -51,6 +52,20 @@ fn checkup_lets_no_other_node_restart_while_one_is_down() {
     assert_eq!(problems(&no_answer), [nodes]);
     assert_eq!(no_answer.checks.len(), 1);
     assert!(no_answer.restartable.is_empty());
+}
+
+#[test]
+fn checkup_of_the_last_node_compares_no_logs_and_names_the_recovery() {
+    let mut observation = healthy();
+    observation.kill(1);
+    observation.kill(2);
+    let problem = "leader: no majority: nothing can be recorded";
+    observation.fail(&[0], Cause::NoMajority, problem);
+    let checkup = checkup(&observation.view);
+    let line = |name| checkup.checks.iter().find(|it| it.name == name).unwrap();
+    assert_eq!(line(CheckName::Agreement).severity, Severity::NotChecked);
+    let remedy = line(CheckName::Leader).remedy.as_deref().unwrap();
+    assert!(remedy.ends_with("docs/recovery.md"), "{remedy}");
 }
 
 #[test]
