@@ -90,7 +90,9 @@ impl StatusReport<&Verdict> {
         let non_voters = self.health.findings(CheckName::NoVote);
         lines.extend(non_voters.iter().map(|it| format!("! {it}")));
         lines.push(with_local_paths(&self.health.to_string()));
-        let summary = if self.not_checked.is_empty() {
+        let summary = if self.health.needs_attention() {
+            "no fault found in the nodes, but what is named above needs attention"
+        } else if self.not_checked.is_empty() {
             "healthy: every node answers, one leads, all agree and sign"
         } else {
             "no fault found, but not every node was checked"
@@ -191,6 +193,19 @@ mod tests {
     fn three_nodes_that_agree_are_healthy() {
         let cluster = cluster([Ok(status(1, 1)), Ok(status(2, 1)), Ok(status(3, 1))]);
         assert!(cluster.problems().is_empty(), "{:?}", cluster.problems());
+    }
+
+    #[test]
+    fn text_does_not_say_healthy_below_a_warning() {
+        let short_of_room = NodeStatus {
+            free_bytes: Some(5),
+            ..status(3, 1)
+        };
+        let cluster = cluster([Ok(status(1, 1)), Ok(status(2, 1)), Ok(short_of_room)]);
+        assert!(cluster.problems().is_empty(), "{:?}", cluster.problems());
+        let text = cluster.text();
+        assert!(text.contains("named above needs attention"), "{text}");
+        assert!(!text.contains("healthy"), "{text}");
     }
 
     /// The addresses lead to n1 twice, and to n2.

@@ -42,6 +42,11 @@ impl Verdict {
         problems.map(|it| it.message).collect()
     }
 
+    /// Whether the headline warns of anything, even if it is no fault of the nodes.
+    pub fn needs_attention(&self) -> bool {
+        self.state != State::Good
+    }
+
     /// What the checks with this name have found.
     pub fn findings(&self, name: CheckName) -> Vec<String> {
         let findings = self.diagnosis.findings.iter();
