@@ -116,6 +116,8 @@ pub(super) const NOT_STARTED: Check = CANNOT_RECORD.remedy(
     "if `tally election setup` made this election, run it on its folder again; otherwise run \
      `tally cluster init --key FILE` with an administrator's key",
 );
+pub(super) const IMPORTING: Check =
+    CANNOT_RECORD.remedy("wait for `tally recover start`; if it was interrupted, run it again");
 pub(super) const NO_MARGIN: Check = check(Margin, Failed).remedy(
     "fix the node or link that is named above, or use `tally cluster replace`; restart no other node until then",
 );

@@ -23,7 +23,7 @@ const NO_LEADER_CAUSES: [Cause; 5] = [
 
 /// The ids of the voters that did not test the path of a report when they were asked to.
 pub fn untested_nodes(view: &View) -> Vec<&str> {
-    let statuses = view.statuses();
+    let statuses = view.statuses().filter(|it| !is_importing(it));
     let is_voter = |it: &NodeStatus| view::voters(it).contains(&it.ordinal);
     let untested_statuses = statuses.filter(|it| it.path_works.is_none() && is_voter(it));
     untested_statuses.map(|it| it.node.as_str()).collect()
@@ -34,6 +34,22 @@ pub fn unchecked_nodes(view: &View) -> Vec<String> {
     let untested_names = untested_nodes(view).into_iter();
     let unchecked_names = untested_names.chain(contact::uncontacted_voters(view));
     unchecked_names.map(str::to_owned).collect()
+}
+
+/// Whether the node has only leaves of a recovery's copy. Their manifest names the old nodes, and nothing is signed.
+pub(crate) fn is_importing(status: &NodeStatus) -> bool {
+    let has_manifest = status.manifest_version > 0;
+    has_manifest && status.checkpoint_size == 0 && !status.members.iter().any(Member::should_vote)
+}
+
+/// How many leaves of its copy a recovery has imported. `None` unless an import runs or was interrupted.
+pub fn imported_size(view: &View) -> Option<u64> {
+    // A node that catches up after the recovery passes through the same leaves.
+    if view.statuses().any(|it| it.checkpoint_size > 0) {
+        return None;
+    }
+    let importing_nodes = view.statuses().filter(|it| is_importing(it));
+    importing_nodes.map(|it| it.tree_size).max()
 }
 
 /// The ordinals of the voters, by the newest member list of a node that has a log. Empty if there is none.
@@ -132,8 +148,8 @@ pub fn primary_faults(status: &NodeStatus, leaderless: bool) -> Vec<Fault<'_>> {
     if is_unlinked {
         faults.retain(|fault| fault.cause != Cause::SignsLate);
     }
-    // A node with another tree accepts no checkpoint, although the others give receipts.
-    if faults.iter().any(|it| it.cause == Cause::CosigningStopped) {
+    // A node with another tree accepts no checkpoint, although the others give receipts. Imported leaves get none.
+    if is_importing(status) || faults.iter().any(|it| it.cause == Cause::CosigningStopped) {
         faults.retain(|fault| fault.cause != Cause::ReceiptsPending);
     }
     if leaderless || is_unlinked {

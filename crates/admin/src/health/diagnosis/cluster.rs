@@ -27,6 +27,12 @@ pub(super) fn diagnose(
         diagnosis.add(checks::NO_ANSWER, message);
         return panels;
     }
+    if let Some(size) = health::imported_size(view) {
+        let message = format!(
+            "a recovery has restored {size} entries so far; wait for `tally recover start`, or run it again if it was interrupted"
+        );
+        diagnosis.add(checks::IMPORTING, message);
+    }
     let outage = Outage::detect(view);
     let stuck_leader = outage.as_ref().and_then(|it| it.node_to_stop.as_deref());
     if let Some(outage) = &outage {
@@ -154,6 +160,9 @@ fn check_majority(observation: &Observation, unseen_count: usize, diagnosis: &mu
         let message = format!("{leader} leads and has a majority");
         diagnosis.pass(CheckName::Leader, message);
     }
+    if why_leaderless.is_none() && health::imported_size(view).is_some() {
+        return;
+    }
     if ready_count == 0 {
         // The nodes that answer may be cut off from a majority that works.
         let contacted_count = contacts.iter().filter(|it| it.was_contacted()).count();
@@ -221,7 +230,8 @@ fn check_members(view: &View, diagnosis: &mut Diagnosis) {
     let Ok(leader) = view.leader().map(|it| it.status) else {
         return;
     };
-    if leader.joint || leader.members.iter().any(|it| it.voter != it.should_vote()) {
+    let has_other_voters = leader.members.iter().any(|it| it.voter != it.should_vote());
+    if leader.joint || (has_other_voters && !health::is_importing(leader)) {
         let planned_voters = leader.members.iter().filter(|it| it.should_vote());
         let ids: Vec<&str> = planned_voters.map(|member| member.name.as_str()).collect();
         let message = format!(

@@ -264,6 +264,25 @@ fn health_says_which_leader_to_stop_and_counts_the_open_wait() {
     );
 }
 
+#[test]
+fn health_names_the_import_of_a_recovery_and_not_its_symptoms() {
+    let import = |it: &mut Observation| {
+        it.fail(&[0, 1, 2], Cause::ReceiptsPending, "receipts: 582 wait");
+        for status in it.statuses() {
+            status.manifest_version = 1;
+            status.tree_size = 582;
+        }
+    };
+    let expected = [NO_RECEIPTS, "TallyNoLeader", "has restored 582 entries"];
+    let health = check(import, expected);
+    assert_eq!(health.verdict.problems.len(), 1, "{health}");
+    let member_problems = health.verdict.findings(crate::health::CheckName::Members);
+    assert!(!member_problems.concat().contains("gives votes"));
+    let mut observation = healthy();
+    import(&mut observation);
+    assert!(crate::members::health::untested_nodes(&observation.view).is_empty());
+}
+
 const SLOW_READ: &str = "linearizable_read: no leader confirmed the state within a second";
 
 #[test]
