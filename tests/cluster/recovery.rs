@@ -2,7 +2,7 @@
 //! missing from the copy, and these are submitted again byte for byte.
 
 use std::sync::Arc;
-use std::time::Duration;
+use std::time::{Duration, Instant};
 
 use admin::auditor;
 use admin::cluster;
@@ -23,6 +23,10 @@ use tlog::{Frontier, LeafIndex, leaf_hash};
 const COPIED: usize = 6;
 const LATER: usize = 3;
 
+/// A copy that makes the leader busy. If each leaf waited for receipts, its import would take more than the limit.
+const LONG_COPY: usize = 40;
+const IMPORT_LIMIT: Duration = Duration::from_secs(8);
+
 struct Loss {
     stage: Stage,
     copy: Vec<Vec<u8>>,
@@ -32,23 +36,25 @@ struct Loss {
 }
 
 /// Copies the log, records further reports and then kills every node.
-async fn everything_is_lost() -> Loss {
-    let stage = Stage::open(12).await.unwrap();
+async fn everything_is_lost(copied: usize) -> Loss {
+    let units = u64::try_from(copied + 2 * LATER).unwrap();
+    let stage = Stage::open(units).await.unwrap();
     let mut receipts = Vec::new();
-    for n in 0..COPIED {
+    for n in 0..copied {
         receipts.push(stage.send_report(n).await.unwrap().receipt);
     }
-    stage.cluster.wait_for_same_tree(7).await.unwrap();
+    let size = u64::try_from(copied + 1).unwrap();
+    stage.cluster.wait_for_same_tree(size).await.unwrap();
     let copy = auditor::log::fetch::fetch_log(&stage.cluster.connections, 0)
         .await
         .unwrap();
-    for n in COPIED..COPIED + LATER {
+    for n in copied..copied + LATER {
         receipts.push(stage.send_report(n).await.unwrap().receipt);
     }
     for ordinal in stage.cluster.ordinals() {
         stage.cluster.kill(ordinal).await.unwrap();
     }
-    assert_eq!(copy.len(), COPIED + 1);
+    assert_eq!(copy.len(), copied + 1);
     let folder = stage.folder().join("recovery");
     let new_nodes = RecoveryNodes::prepare(&stage.cluster, &copy, &folder).unwrap();
     Loss {
@@ -140,7 +146,7 @@ async fn after_total_loss_the_log_goes_on_and_the_receipts_prove_what_is_missing
         copy,
         receipts,
         new_nodes,
-    } = everything_is_lost().await;
+    } = everything_is_lost(COPIED).await;
     let nodes = start(&new_nodes);
     let connections = new_nodes.connect().unwrap();
     recover(&stage, &new_nodes, &connections, &copy).await;
@@ -206,7 +212,7 @@ async fn nothing_comes_between_the_recovered_leaves() {
         copy,
         receipts,
         new_nodes,
-    } = everything_is_lost().await;
+    } = everything_is_lost(LONG_COPY).await;
     let nodes = start(&new_nodes);
     let connections = new_nodes.connect().unwrap();
     // The copy is incomplete. The manifest version names more leaves, so the recovery is refused at the end.
@@ -217,11 +223,13 @@ async fn nothing_comes_between_the_recovered_leaves() {
     let results = connections.ask_one(0, Duration::from_secs(10), &request);
     let error = results.await.unwrap_err().to_string();
     assert!(error.contains("being recovered"), "{error}");
+    let view = View::fetch(&connections).await;
+    assert_eq!(admin::members::health::imported_size(&view), Some(4));
 
     let election = Arc::new(
         Election::open(&new_nodes.bundle, stage.cluster.keyed_election.fingerprint).unwrap(),
     );
-    let note = tlog::SignedNote::parse(receipts[COPIED].entry()).unwrap();
+    let note = tlog::SignedNote::parse(receipts[LONG_COPY].entry()).unwrap();
     let client = Client::new(connections.clone(), election).with_schedule(short_schedule());
     let delivery = client.submit_signed(&note).await;
     assert!(
@@ -236,7 +244,9 @@ async fn nothing_comes_between_the_recovered_leaves() {
         assert!(size.get() <= 4);
     }
 
+    let import_start = Instant::now();
     recover(&stage, &new_nodes, &connections, &copy).await;
+    assert!(import_start.elapsed() < IMPORT_LIMIT);
     let cluster_client::retry::Delivery::Receipted(second_receipt) =
         client.submit_signed(&note).await
     else {
@@ -255,7 +265,7 @@ async fn nothing_comes_between_the_recovered_leaves() {
 async fn an_old_node_that_comes_back_is_retired() {
     let Loss {
         stage, new_nodes, ..
-    } = everything_is_lost().await;
+    } = everything_is_lost(COPIED).await;
     for ordinal in stage.cluster.ordinals() {
         stage.cluster.start_node(ordinal).unwrap();
     }

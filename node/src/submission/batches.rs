@@ -40,9 +40,10 @@ pub(super) async fn propose(
     command: Command,
     level: RuleLevel,
 ) -> Result<Outcome, replica::Error> {
-    if pending_entries(core) < BUSY_ENTRIES.saturating_mul(core.latency_factor)
-        && core.next_batch.0.lock().is_empty()
-    {
+    let is_busy = pending_entries(core) >= BUSY_ENTRIES.saturating_mul(core.latency_factor)
+        || !core.next_batch.0.lock().is_empty();
+    // Nothing is signed while a recovery imports its copy, so each leaf would wait for the whole `TIMEOUT`.
+    if !is_busy || core.is_recovering().is_ok_and(|it| it) {
         return core.replica.propose_with_level(command, level).await;
     }
     let (outcome, receiver) = oneshot::channel();
