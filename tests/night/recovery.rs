@@ -54,9 +54,24 @@ async fn everything_is_lost(stage: &Stage, folders: &Folders) {
     for n in COPIED..COPIED + LATER {
         stage.send_report(n).await.unwrap();
     }
+    check_warning_of_longer_log(&laptop, folders);
     for ordinal in stage.cluster.ordinals() {
         stage.cluster.kill(ordinal).await.unwrap();
     }
+}
+
+/// The old nodes still run, and have more than the copy.
+fn check_warning_of_longer_log(laptop: &Laptop<'_>, folders: &Folders) {
+    let manifest = laptop.program(&["recover", "manifest", "--from", &folders.copy]);
+    let manifest = manifest
+        .arg_line("--origin tally.example/unused --node 127.0.0.1:1,127.0.0.1:2,127.0.0.1:3")
+        .arg("--out")
+        .arg(laptop.stage.folder().join("unused"))
+        .arg("--development")
+        .arg(&laptop.stage.cluster.paths.folder);
+    let warnings = manifest.run().exits(0).stderr;
+    let expected = format!("entries, and the copy only {}", COPIED + 1);
+    assert!(warnings.contains(&expected), "{warnings}");
 }
 
 pub(crate) fn laptop(stage: &Stage) -> Laptop<'_> {
