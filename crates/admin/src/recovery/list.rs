@@ -134,8 +134,9 @@ impl LogCopy {
 }
 
 impl CopySummary {
-    /// The lines that a restored backup and `tally recover list` both show.
-    pub fn text(&self) -> String {
+    /// The lines that a restored backup and `tally recover list` both show. Notes after the first `limit` are only
+    /// counted.
+    pub fn text(&self, limit: usize) -> String {
         let mut lines = vec![
             format!("the copy has {} entries", self.leaves),
             format!("{} receipts were handed in", self.receipts),
@@ -143,11 +144,18 @@ impl CopySummary {
         for tree in &self.observed {
             lines.push(format!("{} entries were seen by {}", tree.leaves, tree.by));
         }
-        for note in self.missing.iter().chain(&self.waiting) {
+        let mut notes = self.missing.iter().chain(&self.waiting);
+        for note in notes.by_ref().take(limit) {
             lines.push(match &note.file {
                 None => format!("missing: {}", note.description),
                 Some(file) => format!("without a receipt: {}, in `{file}`", note.description),
             });
+        }
+        let unlisted_count = notes.count();
+        if unlisted_count > 0 {
+            lines.push(format!(
+                "and {unlisted_count} more; `tally recover list` shows all"
+            ));
         }
         lines.push(match self.unaccounted {
             0 => "nothing else is known to be missing".to_owned(),
@@ -248,4 +256,32 @@ fn check_receipts(leaves: &[Vec<u8>], receipts: &[Receipt]) -> CliResult<()> {
         }
     }
     Ok(())
+}
+
+#[cfg(test)]
+mod tests {
+    use testkit::Fixture;
+
+    use super::*;
+
+    #[test]
+    fn text_counts_the_notes_after_the_limit() {
+        let fixture = Fixture::small();
+        let election = Election::open(&fixture.bundle(), fixture.fingerprint()).unwrap();
+        let note = || MissingNote::new(b"lost", &election);
+        let summary = CopySummary {
+            leaves: 1,
+            root: String::new(),
+            receipts: 3,
+            missing: vec![note(), note(), note()],
+            waiting: Vec::new(),
+            observed: Vec::new(),
+            unaccounted: 0,
+            longer: None,
+        };
+        let abridged = summary.text(1);
+        assert_eq!(abridged.matches("missing: ").count(), 1);
+        assert!(abridged.contains("and 2 more"), "{abridged}");
+        assert!(!summary.text(3).contains("more"));
+    }
 }

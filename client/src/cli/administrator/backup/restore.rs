@@ -13,6 +13,9 @@ use super::{BackupSummary, verify};
 use crate::cli::administrator::recover::{EvidenceFlags, open_copy};
 use crate::cli::shared::{BundleFlags, CliResult, Output, Progress, file_io, trust, warn};
 
+/// More lines would push the result off the screen.
+const MAX_LISTED_ENTRIES: usize = 20;
+
 /// Verify a backup, unpack it, and list the leaves that it lacks.
 #[derive(Debug, Args)]
 #[command(after_help = "\
@@ -88,7 +91,7 @@ impl RestoreBackup {
                 restored.backup,
                 restored.backup.file,
                 restored.folder,
-                restored.summary.text(),
+                restored.summary.text(MAX_LISTED_ENTRIES),
                 shell::quote_path(&restored.folder),
             )
         })

@@ -47,7 +47,9 @@ impl ListMissing {
     pub(super) fn run(self, output: Output) -> CliResult {
         let copy = super::open_copy(&self.trust, self.from.as_deref())?;
         let summary = self.evidence.summarize(&copy, output)?;
-        output.print_result("tally.recover-listed/v1", &summary, || summary.text())
+        output.print_result("tally.recover-listed/v1", &summary, || {
+            summary.text(usize::MAX)
+        })
     }
 }
 
