@@ -5,13 +5,16 @@ mod manifest;
 mod rebuild;
 mod refill;
 
+use std::convert::Infallible;
 use std::path::{Path, PathBuf};
+use std::time::Duration;
 
 use admin::auditor::log::folder::BUNDLE_FOLDER;
 use admin::cluster;
+use admin::members::View;
 use admin::recovery::{self, LogCopy, ParsedNote, Recovered, SurvivingData};
 use clap::{Args, Subcommand};
-use cluster_client::connection::LONG_PATIENCE;
+use cluster_client::connection::{Connections, LONG_PATIENCE};
 use serde::Serialize;
 
 use self::refill::NoteSources;
@@ -19,7 +22,7 @@ use super::cluster::AdminKeyFlag;
 use crate::cli::block_on;
 use crate::cli::headquarters::restore;
 use crate::cli::shared::{
-    BundleFlags, CliResult, Exit, NetworkAndBundleFlags, OutboxFolder, Output, trust,
+    BundleFlags, CliResult, Exit, NetworkAndBundleFlags, OutboxFolder, Output, Progress, trust,
 };
 pub(crate) use list::EvidenceFlags;
 
@@ -114,8 +117,11 @@ impl StartRecovery {
         let out = self.out.unwrap_or_else(|| outbox.join("recovered"));
         let roster = copy.election.latest_version().roster();
         let name = |note: &ParsedNote| refill::note_name(note, roster, output);
-        let mut recovered =
-            recovery::start(&copy, &connections, &key, &sources, &out, output, name).await?;
+        let recovering = recovery::start(&copy, &connections, &key, &sources, &out, output, name);
+        let mut recovered = tokio::select! {
+            result = Box::pin(recovering) => result?,
+            never = Box::pin(show_progress(output, &connections, copy.leaves.len())) => match never {},
+        };
         if let Some(hashes) = &recovered.reported_images {
             restore::save_reported_photographs(&outbox, &copy.election, hashes)?;
         }
@@ -125,6 +131,35 @@ impl StartRecovery {
             recovered.refill.sign_again.clear();
         }
         Ok(refill::exit(&recovered.refill))
+    }
+}
+
+const POLL_INTERVAL: Duration = Duration::from_secs(2);
+
+/// A shorter copy is restored at once, so the nodes are not asked about it.
+const MIN_POLLED_ENTRIES: usize = 100;
+
+/// Shows how the log of the new nodes grows: first by the copy, then by the lost entries.
+async fn show_progress(output: Output, connections: &Connections, copy_size: usize) -> Infallible {
+    if copy_size < MIN_POLLED_ENTRIES {
+        return std::future::pending().await;
+    }
+    let mut import = Some(Progress::start(output, "restoring", copy_size, "entries"));
+    let output = output.with_quiet(output.hides_progress);
+    loop {
+        tokio::time::sleep(POLL_INTERVAL).await;
+        let view = View::fetch(connections).await;
+        let Some(size) = view.statuses().map(|it| it.tree_size).max() else {
+            continue;
+        };
+        let size = usize::try_from(size).unwrap_or(usize::MAX);
+        // The recovering version follows the copy.
+        if let Some(count) = size.checked_sub(copy_size.saturating_add(1)) {
+            drop(import.take());
+            output.say(&format!("sending lost entries again: {count} recorded"));
+        } else if let Some(progress) = &import {
+            progress.set_done(size);
+        }
     }
 }
 
