@@ -9,7 +9,8 @@
 //! delegates. Only a contest with such delegates has their columns. Cells of unpublished figures are
 //! empty. The test line has no row. The file is CSV in UTF-8 with a byte order mark, without which Excel misreads accents.
 //! Only an election with several contests has the column `Contest`. Only the total has the outcome. An area with a
-//! split precinct has no sum of the ballots cast, because some of them lack the contest.
+//! split precinct has no sum of the ballots cast, because some of them lack the contest. Precincts without a county have
+//! an empty cell `County`, and no county's row includes them.
 
 use std::collections::BTreeMap;
 
@@ -353,8 +354,17 @@ fn check_sums(
             return Err(PressFault::Differs(CONTEST_HEADING.to_owned()));
         }
     }
-    let mut columns = figure_columns(publication);
-    columns.retain(|it| it.column != TOTAL_COLUMN);
+    // A heading can occur twice, because an election chooses the names of its columns and candidates.
+    let (columns, positions): (Vec<_>, Vec<usize>) = figure_columns(publication)
+        .into_iter()
+        .zip(FIRST_HEADINGS.len()..)
+        .filter(|(it, _)| it.column != TOTAL_COLUMN)
+        .unzip();
+    for (column, position) in columns.iter().zip(&positions) {
+        if headings.get(*position) != Some(column.heading.as_str()) {
+            return Err(PressFault::Differs(column.heading.clone()));
+        }
+    }
     // It goes row by row, because the rows of a large state do not fit into the processor's cache.
     let mut expected = vec![0; columns.len()];
     let reports = publication.precincts();
@@ -363,13 +373,11 @@ fn check_sums(
             *sum += u128::from(figures.worksheet.number(it.column, it.group));
         }
     }
-    let position = |it: &FigureColumn<'_>| headings.iter().position(|one| one == it.heading);
-    let positions: Vec<Option<usize>> = columns.iter().map(position).collect();
     for level in ["Precinct", "Total", "County"] {
         let mut sums = vec![Some(0); columns.len()];
-        for record in records.iter().filter(|it| it.get(0) == Some(level)) {
+        for record in records.iter().filter(|it| counts_for_level(it, level)) {
             for (sum, position) in sums.iter_mut().zip(&positions) {
-                let cell = position.and_then(|it| record.get(it));
+                let cell = record.get(*position);
                 if cell != Some("") {
                     *sum = sum.and_then(|it| u128::checked_add(it, cell?.parse().ok()?));
                 }
@@ -383,4 +391,11 @@ fn check_sums(
         }
     }
     Ok(())
+}
+
+/// A precinct without a county is in no county's row, so its own row counts among the counties.
+fn counts_for_level(record: &csv::StringRecord, level: &str) -> bool {
+    let row_level = record.get(0);
+    let lacks_county = row_level == Some("Precinct") && record.get(1) == Some("");
+    row_level == Some(level) || (level == "County" && lacks_county)
 }

@@ -1,22 +1,35 @@
 //! Tests each format with consistent publications.
 
-use caucus::Standing;
+use caucus::{County, NO_COUNTY, Roster, Standing, Unit};
 use results::{
-    Certified, Difference, Format, Moment, Publication, PublishState, check_file, write_checked,
+    Certified, Difference, Download, Format, Moment, Publication, PublishState, check_file,
+    write_checked,
 };
 use testkit::Night;
 
 use crate::common::{UnitStage, all_confirmed, mixed_stages, publication};
 
+/// A generated night in which the precincts of one county have no county.
+fn night_without_a_county(units: u64) -> Night {
+    let mut night = Night::small(units);
+    let section = night.roster.units().find_map(Unit::section).unwrap();
+    let mut counties: Vec<County> = night.roster.sections().cloned().collect();
+    let county = counties.iter_mut().find(|it| it.id == *section).unwrap();
+    NO_COUNTY.1.clone_into(&mut county.name);
+    night.roster = Roster::new(counties, night.roster.units().cloned()).unwrap();
+    night
+}
+
 #[test]
 fn every_format_says_what_was_published_and_always_in_the_same_bytes() {
-    for units in [1, 5, 80] {
-        let night = Night::small(units);
+    let nights = [1, 5, 80].map(Night::small).into_iter();
+    for night in nights.chain([1, 20].map(night_without_a_county)) {
         for publication in [
             mixed_stages(&night),
             all_confirmed(&night),
             publication(&night, |_| UnitStage::NotReported),
         ] {
+            Download::Press.write_checked(&publication).unwrap();
             for format in Format::ALL {
                 let bytes = write_checked(format, &publication).unwrap();
                 assert_eq!(

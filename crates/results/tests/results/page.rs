@@ -1,6 +1,6 @@
 //! The documents of the results page and the files, made from a ledger with a small straw poll.
 
-use caucus::{CountyId, GroupId, UnitId, UnitInput};
+use caucus::{CountyId, ElectionRules, GroupId, Roster, UnitId, UnitInput};
 use ledger::View;
 use receipt::Leaf;
 use receipt::leaf::{Role, RosterChange, RosterEdit, Scope, StatedReason};
@@ -138,6 +138,22 @@ fn a_withdrawn_candidate_is_marked_on_the_page_and_in_the_files() {
         poll.file(Download::Press)
             .contains("Ann Ames (withdrawn), Votes")
     );
+}
+
+#[test]
+fn press_file_passes_its_check_without_counties_and_with_a_repeated_heading() {
+    let rules = "precinct-tally/rules/v1\ntitle Poll\nroom ballots Precincts\ncolumn votes Votes\nresult votes\n\
+        must votes = ballots\ngroup ames Ann Ames\ngroup park Jo Park\ngroup ruiz Ana Ruiz\n";
+    let roster = "precinct-tally/roster/v1\ncounty all - - - All precincts\n\
+        unit hall precinct all 900 Hall\nunit mill precinct all 900 Mill\n";
+    let rules = ElectionRules::parse(rules).unwrap();
+    let mut poll = Poll::empty(rules, Roster::parse(roster).unwrap());
+    poll.report("hall", 12, [7, 5, 0]);
+    poll.set_gate(Leaf::Publish, Scope::All);
+    let file = poll.file(Download::Press);
+    assert!(file.contains("\nTotal,,,,1,2,12,7,5,0,"), "{file}");
+    assert!(file.contains("\nPrecinct,,Hall,"), "{file}");
+    assert!(!file.contains("\nCounty,"), "{file}");
 }
 
 #[test]
