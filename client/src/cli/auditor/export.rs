@@ -6,7 +6,8 @@ use std::time::Duration;
 
 use clap::{Args, ValueEnum};
 use cluster_client::agreement::Agreement;
-use cluster_client::connection::Connections;
+use cluster_client::answer::NodeFailure;
+use cluster_client::connection::{self, Connections};
 use cluster_client::request::ExportFile;
 use files::whole::Access;
 use proto::v1;
@@ -274,19 +275,45 @@ async fn download(
     connections: &Connections,
     request: &v1::GetExportRequest,
 ) -> CliResult<(Vec<ExportFile>, Option<Agreement>, String)> {
-    let no_answer = |error| contest::no_answer("fetch the export", &error);
+    let failure = |error: connection::Error| {
+        failed_check(&error).unwrap_or_else(|| contest::no_answer("fetch the export", &error))
+    };
     let (files, agreement, source) = if request.local {
         let answer = connections.ask_until_accepted(request, Ok).await;
-        let (node, files) = answer.map_err(no_answer)?;
+        let (node, files) = answer.map_err(failure)?;
         (files, None, format!("says {node}"))
     } else {
         let (majority_answer, agreement) =
-            connections.ask_majority(request).await.map_err(no_answer)?;
+            connections.ask_majority(request).await.map_err(failure)?;
         let source = agreement_text(&agreement, &majority_answer.node);
         (majority_answer.answer, Some(agreement), source)
     };
     let provenance = format!("published results, {source}");
     Ok((files, agreement, provenance))
+}
+
+/// What a node says about a file that differs from its results.
+const FAILED_CHECK_NOTICE: &str = "the file failed its check";
+
+/// The failure if the file failed its check on every node that answered. Another request would end the same way.
+fn failed_check(error: &connection::Error) -> Option<CliError> {
+    let connection::Error::AllFailed(failures) = error else {
+        return None;
+    };
+    let all = failures.iter().map(|(_, failure)| failure);
+    let mut answers = all.filter(|it| !it.is_silence()).peekable();
+    if answers.peek().is_none() || !answers.all(is_failed_check) {
+        return None;
+    }
+    let what = "cannot fetch the export: the file failed its check on every node that answered";
+    let causes = failures.iter().map(|(node, why)| format!("{node}: {why}"));
+    let advice = "choose another --format, and send this message to the developers";
+    let failure = CliError::new(Exit::Failed, what);
+    Some(failure.why_each(causes).advise(advice))
+}
+
+fn is_failed_check(failure: &NodeFailure) -> bool {
+    matches!(failure, NodeFailure::Misbehaved(why) if why.contains(FAILED_CHECK_NOTICE))
 }
 
 /// An export that is ready by then needs no request for the number of precincts.
@@ -349,6 +376,30 @@ impl Feed {
                 return Ok(Exit::Done);
             }
             cursor = page.cursor;
+        }
+    }
+}
+
+#[cfg(test)]
+mod tests {
+    use cluster_client::connection::NodeAddress;
+
+    use super::*;
+
+    #[test]
+    fn failed_check_needs_every_node_that_answered() {
+        let why = "the file failed its check and is not offered: it differs in `Votes`";
+        let failed = || NodeFailure::Misbehaved(why.to_owned());
+        let no_leader = NodeFailure::Unavailable("no leader".to_owned());
+        for (failures, expected) in [
+            ([failed(), failed()], Some(Exit::Failed)),
+            ([failed(), NodeFailure::TimedOut], Some(Exit::Failed)),
+            ([failed(), no_leader], None),
+            ([NodeFailure::TimedOut, NodeFailure::TimedOut], None),
+        ] {
+            let failures = failures.map(|it| (NodeAddress::parse("h:1").unwrap(), it));
+            let error = connection::Error::AllFailed(failures.into());
+            assert_eq!(failed_check(&error).map(|it| it.exit), expected, "{error}");
         }
     }
 }
