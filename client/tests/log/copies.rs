@@ -5,7 +5,7 @@ use std::path::Path;
 
 use testkit::Fixture;
 
-use crate::log::made::{fixture, write_log};
+use crate::log::made::{Writer, fixture, for_each_leaf, write_log};
 use crate::log::serve::{START_PAGE_FILE, ZONE_FAULT_FILE, serve};
 use crate::log::verify::files;
 use crate::tally;
@@ -243,6 +243,26 @@ async fn statement_and_archive_fail_if_the_request_for_the_zone_fails() {
     // The server answers now, and has no zone.
     fs::remove_file(source.path().join(ZONE_FAULT_FILE)).unwrap();
     run("log archive copy", 0);
+}
+
+#[tokio::test(flavor = "multi_thread")]
+async fn archive_keeps_the_log_and_fails_if_it_cannot_write_its_first_page() {
+    let fixture = fixture(20);
+    let [source, copy] = [(); 2].map(|()| tempfile::tempdir().unwrap());
+    let mut writer = Writer::at(source.path());
+    for_each_leaf(&fixture, 5, |entry| writer.push(entry));
+    writer.push(b"no results follow from this leaf\n");
+    writer.finish(&fixture);
+    let server = serve(source.path()).await;
+    let line = format!(
+        "log archive --fingerprint {} --from {}",
+        fixture.fingerprint(),
+        server.url
+    );
+    let archive = tally().arg_line(&line).arg(copy.path());
+    let text = archive.run().exits(1).stderr;
+    assert!(text.contains("the results page was not written"), "{text}");
+    assert!(copy.path().join("checkpoint").exists());
 }
 
 #[tokio::test(flavor = "multi_thread")]

@@ -148,18 +148,20 @@ impl Archive {
     }
 }
 
-/// Whether the archive has a results page. The log is worth keeping even if this program cannot show its results.
+/// Whether the archive has a results page. Only a program that was built without the pages may succeed without one.
 fn write_page(folder: &Folder, election: &Election) -> CliResult<bool> {
-    let what = "the log was archived, but the results page was not renewed";
+    let what = if folder.has_folder(RESULTS_FOLDER) {
+        "the log was archived, but the results page was not renewed"
+    } else {
+        "the log was archived, but the results page was not written"
+    };
     match results_page::write(folder, election) {
         Ok(()) => Ok(true),
         Err(PageError::Write(error)) => Err(file_io::write_failure(what, &error)),
-        Err(error)
-            if folder.has_folder(RESULTS_FOLDER) && !matches!(error, PageError::NotBuilt) =>
-        {
+        Err(error @ (PageError::Log(_) | PageError::State(_) | PageError::Table(_))) => {
             Err(error).or_fail(Exit::Failed, what)
         }
-        Err(error) => {
+        Err(error @ PageError::NotBuilt) => {
             warn(&format!("the archive has no results page: {error}"));
             Ok(false)
         }
