@@ -163,7 +163,6 @@ async fn node_without_a_majority_gives_figures_only_to_callers_who_say_local() {
     let refused = run("log archive copy").printed();
     assert!(refused.contains("may be behind"), "{refused}");
     assert!(refused.contains("now: run `tally status`"), "{refused}");
-    assert!(refused.contains("`tally doctor`"), "{refused}");
     assert!(!stage.folder().join("copy").exists());
 
     cluster.start_node(others[0]).unwrap();

@@ -238,11 +238,9 @@ async fn the_last_two_registrars_stay_and_a_stolen_registrars_key_is_replaced() 
     assert_eq!(refusal_code(&close([first, second], 4)), "revoked_key");
     let (unit, _) = stage.unit(3).unwrap();
     let words = ["roster", "close", unit.as_str(), "--reason", "flooded"];
-    let keys = ["--key", first, "--key", second];
-    let stderr = laptop.tally(&[&words[..], &keys[..]].concat()).stderr;
-    assert!(stderr.contains("registrar-2` is revoked"), "{stderr}");
-    assert!(stderr.contains("`tally enrol`"), "{stderr}");
-    assert!(!stderr.contains("Effect"), "{stderr}");
+    let keys = ["--key", first, "--key", second, "--yes"];
+    let printed = laptop.tally(&[&words[..], &keys[..]].concat()).printed();
+    assert!(printed.contains("have another registrar sign"), "{printed}");
     assert_eq!(close([first, &new], 0)["state"], "receipted");
 }
 

@@ -26,7 +26,6 @@ pub(crate) mod paper_size;
 pub(crate) mod progress;
 pub(crate) mod prompts;
 pub(crate) mod read_key;
-pub(crate) mod revoked_keys;
 pub(crate) mod rival;
 pub(crate) mod roster_changes;
 pub(crate) mod rows;

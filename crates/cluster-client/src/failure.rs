@@ -78,31 +78,7 @@ impl CliError {
         self.advice = Some(advice.into());
         self
     }
-
-    /// Adds to the advice if a node has answered that it has no majority. Trying again may then never help.
-    #[must_use]
-    pub fn with_majority_advice(self) -> CliError {
-        let lacks_majority = |why: &String| NO_MAJORITY_TEXTS.iter().any(|it| why.contains(it));
-        if self.exit != Exit::NoAnswer || !self.why.iter().any(lacks_majority) {
-            return self;
-        }
-        let lines = self.advice.as_deref().into_iter().chain(NO_MAJORITY_ADVICE);
-        let advice = lines.collect::<Vec<_>>().join("\n");
-        self.advise(advice)
-    }
 }
-
-/// How nodes word a read that no majority has confirmed. The status code is the same for other causes.
-const NO_MAJORITY_TEXTS: [&str; 3] = [
-    "no majority answered",
-    "no leader confirms its state",
-    "no leader is known",
-];
-
-const NO_MAJORITY_ADVICE: [&str; 2] = [
-    "a node answers, but has no majority; if that lasts, `tally doctor` explains how to fix it",
-    "with --local, `tally results`, `export`, `canvass`, `outlook` and `trace` show one node's figures, which may be old",
-];
 
 /// The failure if a node refuses figures that are under embargo.
 pub fn embargo_failure(action: &str, notice: &str) -> CliError {

@@ -106,10 +106,6 @@ impl SigningSession {
         for act in &acts.for_narrower_scopes {
             self.check_signers(&act.leaf, &act.signatures)?;
         }
-        // With `--json` no effect is shown, and programs expect the nodes' own refusal with its code.
-        if !self.output.json && !answer.is_some_and(|it| it.recorded) {
-            Box::pin(self.check_revoked_keys(leaf, &acts.first.signatures)).await?;
-        }
         let required_signers = answer.and_then(|it| usize::try_from(it.signers).ok());
         signers.needed = signers.needed.max(required_signers.unwrap_or_default());
         let wording = self.wording_for(leaf, answer).await;

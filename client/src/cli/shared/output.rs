@@ -77,9 +77,8 @@ impl Output {
     }
 
     pub(crate) fn print_failure(self, failure: &CliError) {
-        let failure = failure.clone().with_majority_advice();
         if self.json {
-            let _ = self.print_result("tally.error/v1", &failure, String::new);
+            let _ = self.print_result("tally.error/v1", failure, String::new);
         } else {
             print_diagnostic(Priority::Error, &failure.to_string());
         }

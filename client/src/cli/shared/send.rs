@@ -11,10 +11,10 @@ use cluster_client::outbox::{EntryName, Error as OutboxError, Outbox, UnprovenRe
 use cluster_client::retry::{Delivery, DeliveryReceipt, NoReceiptYet};
 use proto::v1::{Exception, NightState};
 use receipt::Leaf;
+use receipt::leaf::Signers;
 use serde::Serialize;
 use tlog::SignedNote;
 
-use super::revoked_keys::advice_after_refusal;
 use super::rival::{self, RivalStatus};
 use super::{CliError, CliResult, Exit, OrFail, Output, RetryFlag, sorted_keys};
 
@@ -223,12 +223,7 @@ pub(crate) async fn deliver(
         }
         Delivery::Refused { refusal, node, .. } => {
             outbox.mark_refused(name, &refusal)?;
-            let advice = if refusal.code == Refusal::RevokedKey.code() {
-                Box::pin(advice_after_refusal(connections, client.election(), note)).await
-            } else {
-                None
-            };
-            Ok(refused_result(result, refusal, advice, node, connections))
+            Ok(refused_result(result, refusal, note, node, connections))
         }
         Delivery::NoReceiptYet(not_yet) => {
             if let Some((effect, leaf)) = not_yet.claimed_record {
@@ -311,16 +306,33 @@ const fn verdict(effect: Effect, has_unit: bool) -> (Exit, &'static str) {
     }
 }
 
-/// `advice` replaces the nodes' advice on the screen.
+/// The nodes' advice about a revoked key is meant for chairs.
+fn advice_for_headquarters(refusal: &NodeRefusal, note: &SignedNote) -> Option<String> {
+    let leaf = Leaf::parse(note).ok()?;
+    let Signers::Role { role, .. } = leaf.signers() else {
+        return None;
+    };
+    // In an enrolment, the revoked key may also be the one to enrol.
+    if refusal.code != Refusal::RevokedKey.code() || matches!(leaf, Leaf::Enrol(_)) {
+        return None;
+    }
+    let lines = note.signatures().iter();
+    let names: Vec<String> = lines.map(|line| format!("`{}`", line.name)).collect();
+    Some(format!(
+        "the key {} is no longer in force; have another {role} sign, or ask two registrars to run `tally enrol`",
+        names.join(" or ")
+    ))
+}
+
 fn refused_result(
     result: SendResult,
     refusal: NodeRefusal,
-    advice: Option<String>,
+    note: &SignedNote,
     node: usize,
     connections: &Connections,
 ) -> SendResult {
     let node = node_name(connections, node);
-    let advice = advice.unwrap_or_else(|| refusal.advice.clone());
+    let advice = advice_for_headquarters(&refusal, note).unwrap_or_else(|| refusal.advice.clone());
     let suffix = match connections.addresses().count() {
         0 | 1 => "",
         _ => " and most of the others",

@@ -199,7 +199,7 @@ pub(crate) fn no_answer_failure(action: &str, error: &connection::Error) -> CliE
     let (reason, advice) = if awaits_init(error) {
         (NOT_STARTED, START_ADVICE)
     } else if is_reachable {
-        let advice = "try again in a moment; `tally status` shows the state of the nodes";
+        let advice = "try again in a moment; if that does not help, `tally doctor` names the cause and the remedy";
         ("no node can answer at the moment", advice)
     } else {
         let advice =
