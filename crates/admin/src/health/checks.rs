@@ -125,8 +125,8 @@ pub(super) const MARGIN_UNKNOWN: Check =
     NO_MARGIN.remedy("fix the problems above first, and give the addresses of all nodes");
 pub(super) const STATES_DIFFER: Check = fault(Agreement, "TallyRootMismatch");
 pub(super) const NODES_DISAGREE: Check = fault(Agreement, "TallyNoLeader");
-pub(super) const LOGS_NOT_COMPARED: Check = check(Agreement, NotChecked)
-    .remedy("run this command again when at least two nodes answer and have caught up");
+pub(super) const LOGS_NOT_COMPARED: Check =
+    check(Agreement, NotChecked).remedy("run this command again when at least two nodes answer");
 pub(super) const LINK_BROKEN: Check = fault(Links, "TallyLinkBroken");
 
 pub(super) const NODE_DOWN: Check = fault(Nodes, "TallyNodeDown").remedy(

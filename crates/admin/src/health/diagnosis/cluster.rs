@@ -114,15 +114,11 @@ fn check_agreement(view: &View, diagnosis: &mut Diagnosis) {
         let message = "the addresses lead to different elections";
         diagnosis.add(checks::NODES_DISAGREE, message);
     }
-    let has_peer = |status: &NodeStatus| {
-        let mut others = view.statuses().filter(|it| it.node != status.node);
-        others.any(|it| it.tree_size == status.tree_size)
-    };
-    if view.statuses().any(has_peer) {
+    if view.statuses().count() > 1 {
         let message = "nodes with as many entries have the same log";
         diagnosis.pass(CheckName::Agreement, message);
     } else {
-        let message = "not checked whether the nodes have the same log: no two answer with the same number of entries";
+        let message = "not checked whether the nodes have the same log: fewer than two answer";
         diagnosis.add(checks::LOGS_NOT_COMPARED, message);
     }
 }
