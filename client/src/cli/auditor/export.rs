@@ -276,7 +276,7 @@ async fn download(
     request: &v1::GetExportRequest,
 ) -> CliResult<(Vec<ExportFile>, Option<Agreement>, String)> {
     let failure = |error: connection::Error| {
-        failed_check(&error).unwrap_or_else(|| contest::no_answer("fetch the export", &error))
+        unwritable_file(&error).unwrap_or_else(|| contest::no_answer("fetch the export", &error))
     };
     let (files, agreement, source) = if request.local {
         let answer = connections.ask_until_accepted(request, Ok).await;
@@ -292,28 +292,21 @@ async fn download(
     Ok((files, agreement, provenance))
 }
 
-/// What a node says about a file that differs from its results.
-const FAILED_CHECK_NOTICE: &str = "the file failed its check";
-
-/// The failure if the file failed its check on every node that answered. Another request would end the same way.
-fn failed_check(error: &connection::Error) -> Option<CliError> {
+/// The failure if no node that answered could write the file. Another request would end the same way.
+fn unwritable_file(error: &connection::Error) -> Option<CliError> {
     let connection::Error::AllFailed(failures) = error else {
         return None;
     };
     let all = failures.iter().map(|(_, failure)| failure);
     let mut answers = all.filter(|it| !it.is_silence()).peekable();
-    if answers.peek().is_none() || !answers.all(is_failed_check) {
+    if answers.peek().is_none() || !answers.all(|it| matches!(it, NodeFailure::Misbehaved(_))) {
         return None;
     }
-    let what = "cannot fetch the export: the file failed its check on every node that answered";
+    let what = "cannot fetch the export: the nodes answer, but none sent a valid file";
     let causes = failures.iter().map(|(node, why)| format!("{node}: {why}"));
     let advice = "choose another --format, and send this message to the developers";
     let failure = CliError::new(Exit::Failed, what);
     Some(failure.why_each(causes).advise(advice))
-}
-
-fn is_failed_check(failure: &NodeFailure) -> bool {
-    matches!(failure, NodeFailure::Misbehaved(why) if why.contains(FAILED_CHECK_NOTICE))
 }
 
 /// An export that is ready by then needs no request for the number of precincts.
@@ -387,7 +380,7 @@ mod tests {
     use super::*;
 
     #[test]
-    fn failed_check_needs_every_node_that_answered() {
+    fn unwritable_file_needs_every_node_that_answered() {
         let why = "the file failed its check and is not offered: it differs in `Votes`";
         let failed = || NodeFailure::Misbehaved(why.to_owned());
         let no_leader = NodeFailure::Unavailable("no leader".to_owned());
@@ -399,7 +392,11 @@ mod tests {
         ] {
             let failures = failures.map(|it| (NodeAddress::parse("h:1").unwrap(), it));
             let error = connection::Error::AllFailed(failures.into());
-            assert_eq!(failed_check(&error).map(|it| it.exit), expected, "{error}");
+            assert_eq!(
+                unwritable_file(&error).map(|it| it.exit),
+                expected,
+                "{error}"
+            );
         }
     }
 }
