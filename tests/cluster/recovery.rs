@@ -2,7 +2,7 @@
 //! missing from the copy, and these are submitted again byte for byte.
 
 use std::sync::Arc;
-use std::time::{Duration, Instant};
+use std::time::Duration;
 
 use admin::auditor;
 use admin::cluster;
@@ -23,9 +23,8 @@ use tlog::{Frontier, LeafIndex, leaf_hash};
 const COPIED: usize = 6;
 const LATER: usize = 3;
 
-/// A copy that makes the leader busy. If each leaf waited for receipts, its import would take more than the limit.
-const LONG_COPY: usize = 40;
-const IMPORT_LIMIT: Duration = Duration::from_secs(8);
+/// A copy that makes the leader busy. If each leaf waited for receipts, its import would pass the command's deadline.
+const LONG_COPY: usize = 160;
 
 struct Loss {
     stage: Stage,
@@ -244,9 +243,7 @@ async fn nothing_comes_between_the_recovered_leaves() {
         assert!(size.get() <= 4);
     }
 
-    let import_start = Instant::now();
     recover(&stage, &new_nodes, &connections, &copy).await;
-    assert!(import_start.elapsed() < IMPORT_LIMIT);
     let cluster_client::retry::Delivery::Receipted(second_receipt) =
         client.submit_signed(&note).await
     else {
