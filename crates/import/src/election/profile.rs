@@ -57,7 +57,9 @@ impl<'a> ColumnProfile<'a> {
             ColumnKind::Name | ColumnKind::Id => may_be_names,
             ColumnKind::District => is_filled,
             // A party may hold one caucus in each county.
-            ColumnKind::County if is_exact && self.header_has("county parish condado") => {
+            ColumnKind::County
+                if is_exact && self.header_has("county countyname parish condado") =>
+            {
                 may_be_names
             }
             ColumnKind::County => {
