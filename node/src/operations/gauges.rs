@@ -135,7 +135,12 @@ async fn measure_units(core: &Arc<Core>) {
 /// Checks whether reports wait for their receipts. Returns since when they have waited without any progress.
 fn observe_receipts(core: &Core) -> Option<Duration> {
     let applied = core.applied_size();
-    let cosigned_size = core.disk.checkpoints.newest_size();
+    // The leaves that a recovery imports wait for no receipt.
+    let cosigned_size = if core.is_recovering().is_ok_and(|it| it) {
+        applied
+    } else {
+        core.disk.checkpoints.newest_size()
+    };
     let mut observations = core.observations();
     let receipts = &mut observations.unreceipted;
     receipts.update(applied.get(), cosigned_size.get(), core.uptime())
