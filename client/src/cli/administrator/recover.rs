@@ -142,7 +142,7 @@ const MIN_POLLED_ENTRIES: usize = 100;
 /// Shows how the log of the new nodes grows: first by the copy, then by the lost entries.
 async fn show_progress(output: Output, connections: &Connections, copy_size: usize) -> Infallible {
     if copy_size < MIN_POLLED_ENTRIES {
-        return std::future::pending().await;
+        std::future::pending::<()>().await;
     }
     let mut import = Some(Progress::start(output, "restoring", copy_size, "entries"));
     let output = output.with_quiet(output.hides_progress);

@@ -193,7 +193,7 @@ fn tables_keep_a_name_from_becoming_a_formula() {
     let roster = night.roster.to_string();
     let name = &night.unit(&night.reports[0]).name;
     let roster = roster.replace(&format!(" {name}\n"), " =1+1\n");
-    night.roster = caucus::Roster::parse(&roster).unwrap();
+    night.roster = Roster::parse(&roster).unwrap();
     for format in [Format::CsvTidy, Format::CsvWide] {
         let text =
             String::from_utf8(write_checked(format, &all_confirmed(&night)).unwrap()).unwrap();

@@ -276,7 +276,7 @@ fn health_names_the_import_of_a_recovery_and_not_its_symptoms() {
     let expected = [NO_RECEIPTS, "TallyNoLeader", "has restored 582 entries"];
     let health = check(import, expected);
     assert_eq!(health.verdict.problems.len(), 1, "{health}");
-    let member_problems = health.verdict.findings(crate::health::CheckName::Members);
+    let member_problems = health.verdict.findings(CheckName::Members);
     assert!(!member_problems.concat().contains("gives votes"));
     let mut observation = healthy();
     import(&mut observation);
