@@ -24,7 +24,7 @@ pub(super) struct Step {
 /// A shell expands the commands and the paths.
 #[derive(Debug, Clone, Copy)]
 pub(super) enum Action {
-    /// `tally …` or `node …`. With `until 'TEXT'` before it, the command is killed when it has printed the text.
+    /// `tally …`, `node …` or `sh …`. With `until 'TEXT'` before it, the command is killed when it has printed the text.
     Run {
         line: &'static str,
         until: Option<&'static str>,
@@ -121,7 +121,7 @@ impl Plan {
 impl Action {
     fn parse(text: &'static str) -> Option<Self> {
         Some(match text.split_once(' ').unwrap_or((text, "")) {
-            ("tally" | "node", _) => Self::Run {
+            ("tally" | "node" | "sh", _) => Self::Run {
                 line: text,
                 until: None,
             },
