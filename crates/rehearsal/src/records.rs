@@ -10,7 +10,7 @@ use cluster_client::random::Random as _;
 use cluster_client::{CliError, CliResult, Exit, verify_receipt_for};
 use drill::score::{ReceiptsCheck, Records, UnitRecord, UnitVersion};
 use ledger::{Fault, Release, Tables, View};
-use receipt::{Bundle, Election, Leaf};
+use receipt::{Bundle, Election, Leaf, Receipt};
 use tlog::{LeafIndex, SignedNote, UnixSeconds};
 
 use crate::drill_folder::Drill;
@@ -63,7 +63,7 @@ impl VerifiedLog<'_> {
             let note = SignedNote::parse(note).map_err(|error| error.to_string());
             let verified = note.and_then(|note| verify_receipt_for(self.election, &note, receipt));
             let problem = match verified {
-                Ok(valid) if self.view.leaf_by_hash(&valid.leaf_hash())? == Some(valid.index()) => {
+                Ok(valid) if self.has_leaf_of(&valid)? => {
                     check.verified += 1;
                     continue;
                 }
@@ -76,6 +76,13 @@ impl VerifiedLog<'_> {
             check.problems.push(problem);
         }
         Ok(check)
+    }
+
+    /// A leaf that a recovery lost may have been recorded again anywhere. Any other must be where its receipt says.
+    fn has_leaf_of(&self, receipt: &Receipt) -> Result<bool, Fault> {
+        let index = self.view.leaf_by_hash(&receipt.leaf_hash())?;
+        let was_lost = receipt.lost_in_recovery().is_some();
+        Ok(index.is_some_and(|index| was_lost || index == receipt.index()))
     }
 }
 
