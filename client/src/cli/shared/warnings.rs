@@ -125,7 +125,7 @@ const fn remedy(code: Code) -> &'static str {
         Code::FewKeys | Code::NoReader => "`tally enrol` adds a key",
         Code::OtherKeyStays => "`tally revoke --key-id ID` ends a key",
         Code::StaysPublic => "run `tally hold` again to include them",
-        Code::StaysWithheld => "`tally publish --lift-holds` shows them",
+        Code::StaysWithheld => "`tally publish --all --lift-holds` shows them and all others",
         Code::UnderReviewFor => "`tally review` can accept that afterwards",
         Code::TakesSameFigures => {
             "it also ends the chair's receipt, so use `tally review --accept`"
