@@ -297,9 +297,7 @@ fn unwritable_file(error: &connection::Error) -> Option<CliError> {
     let connection::Error::AllFailed(failures) = error else {
         return None;
     };
-    let all = failures.iter().map(|(_, failure)| failure);
-    let mut answers = all.filter(|it| !it.is_silence()).peekable();
-    if answers.peek().is_none() || !answers.all(|it| matches!(it, NodeFailure::Misbehaved(_))) {
+    if !error.is_every_answer(|it| matches!(it, NodeFailure::Misbehaved(_))) {
         return None;
     }
     let what = "cannot fetch the export: the nodes answer, but none sent a valid file";

@@ -110,8 +110,13 @@ impl Error {
 
     /// Whether nodes of another election have answered, and no other node.
     pub fn is_other_election(&self) -> bool {
+        self.is_every_answer(NodeFailure::is_other_election)
+    }
+
+    /// Whether at least one node has answered, and every answer is of this kind.
+    pub fn is_every_answer(&self, is_of_kind: impl Fn(&NodeFailure) -> bool) -> bool {
         let mut answers = self.failures().filter(|it| !it.is_silence()).peekable();
-        answers.peek().is_some() && answers.all(NodeFailure::is_other_election)
+        answers.peek().is_some() && answers.all(is_of_kind)
     }
 
     /// What a node says, if it has refused because the figures are under embargo.
