@@ -22,7 +22,8 @@ use super::cluster::AdminKeyFlag;
 use crate::cli::block_on;
 use crate::cli::headquarters::restore;
 use crate::cli::shared::{
-    BundleFlags, CliResult, Exit, NetworkAndBundleFlags, OutboxFolder, Output, Progress, trust,
+    BundleFlags, CliResult, Exit, NetworkAndBundleFlags, OutboxFolder, Output, Progress, progress,
+    trust,
 };
 pub(crate) use list::EvidenceFlags;
 
@@ -136,12 +137,9 @@ impl StartRecovery {
 
 const POLL_INTERVAL: Duration = Duration::from_secs(2);
 
-/// A shorter copy is restored at once, so the nodes are not asked about it.
-const MIN_POLLED_ENTRIES: usize = 100;
-
 /// Shows how the log of the new nodes grows: first by the copy, then by the lost entries.
 async fn show_progress(output: Output, connections: &Connections, copy_size: usize) -> Infallible {
-    if copy_size < MIN_POLLED_ENTRIES {
+    if copy_size < progress::MIN_ITEMS {
         std::future::pending::<()>().await;
     }
     let mut import = Some(Progress::start(output, "restoring", copy_size, "entries"));

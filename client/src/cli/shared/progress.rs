@@ -12,7 +12,7 @@ const FIRST_REPORT_DELAY: Duration = Duration::from_secs(1);
 const REPORT_INTERVAL: Duration = Duration::from_secs(2);
 
 /// A step with fewer items is slow only on an overloaded machine, and its output stays the same there.
-const MIN_ITEMS: usize = 100;
+pub(crate) const MIN_ITEMS: usize = 100;
 
 /// Prints a line after a second, and then every two seconds until it is dropped.
 #[derive(Debug)]
