@@ -116,13 +116,16 @@ pub(crate) async fn file(
         return Ok(file);
     }
     let guard = Arc::clone(&core.api.exports.write_lock).lock_owned().await;
+    // Another caller may have written the file while this one waited for the lock.
+    if let Some(file) = export_set.written_file(format) {
+        return Ok(file);
+    }
     let core = Arc::clone(core);
     let export_set = Arc::clone(export_set);
-    // The task keeps the lock and the file, because it goes on if this caller leaves.
+    // The task owns the lock and caches the file, because it continues if the request is cancelled.
     let write_task = blocking::run(move || {
         let _guard = guard;
-        let written_file = export_set.written_file(format);
-        written_file.map_or_else(|| export_set.write_file(&core, format), Ok)
+        export_set.write_file(&core, format)
     });
     let interrupted = |_panicked| ReadError::Interrupted;
     write_task.await.map_err(interrupted)?
