@@ -91,7 +91,7 @@ impl StatusReport<&Verdict> {
         lines.extend(non_voters.iter().map(|it| format!("! {it}")));
         lines.push(with_local_paths(&self.health.to_string()));
         let summary = if self.health.needs_attention() {
-            "no fault found in the nodes, but what is named above needs attention"
+            "no fault found in the nodes, but the problem named above needs attention"
         } else if self.not_checked.is_empty() {
             "healthy: every node answers, one leads, all agree and sign"
         } else {
