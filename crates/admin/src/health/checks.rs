@@ -127,6 +127,7 @@ pub(super) const STATES_DIFFER: Check = fault(Agreement, "TallyRootMismatch");
 pub(super) const NODES_DISAGREE: Check = fault(Agreement, "TallyNoLeader");
 pub(super) const LOGS_NOT_COMPARED: Check =
     check(Agreement, NotChecked).remedy("run this command again when at least two nodes answer");
+pub(super) const LOG_SIZES_DIFFER: Check = LOGS_NOT_COMPARED.remedy(RUN_AGAIN);
 pub(super) const LINK_BROKEN: Check = fault(Links, "TallyLinkBroken");
 
 pub(super) const NODE_DOWN: Check = fault(Nodes, "TallyNodeDown").remedy(

@@ -114,9 +114,18 @@ fn check_agreement(view: &View, diagnosis: &mut Diagnosis) {
         let message = "the addresses lead to different elections";
         diagnosis.add(checks::NODES_DISAGREE, message);
     }
-    if view.statuses().count() > 1 {
+    // Two empty spares say nothing about the nodes that have a log.
+    let statuses = view.statuses();
+    let comparable_nodes = statuses.filter(|it| it.tree_size > 0 || states.len() == 1);
+    let sizes: Vec<u64> = comparable_nodes.map(|it| it.tree_size).collect();
+    let distinct_sizes: BTreeSet<&u64> = sizes.iter().collect();
+    if distinct_sizes.len() < sizes.len() {
         let message = "nodes with as many entries have the same log";
         diagnosis.pass(CheckName::Agreement, message);
+    } else if view.statuses().count() > 1 {
+        let message =
+            "not checked whether the nodes have the same log: their logs have different sizes";
+        diagnosis.add(checks::LOG_SIZES_DIFFER, message);
     } else {
         let message = "not checked whether the nodes have the same log: fewer than two answer";
         diagnosis.add(checks::LOGS_NOT_COMPARED, message);

@@ -69,6 +69,24 @@ fn checkup_of_the_last_node_compares_no_logs_and_names_the_recovery() {
 }
 
 #[test]
+fn checkup_passes_the_logs_only_if_two_have_one_size() {
+    for (sizes, expected) in [
+        ([7, 8, 9], Severity::NotChecked),
+        ([7, 0, 0], Severity::NotChecked),
+        ([8, 8, 7], Severity::Passed),
+    ] {
+        let mut observation = healthy();
+        for (status, size) in observation.statuses().zip(sizes) {
+            status.tree_size = size;
+        }
+        let checkup = checkup(&observation.view);
+        let mut lines = checkup.checks.iter();
+        let line = lines.find(|it| it.name == CheckName::Agreement).unwrap();
+        assert_eq!(line.severity, expected, "{sizes:?}");
+    }
+}
+
+#[test]
 fn checkup_counts_a_node_with_two_addresses_once() {
     let checkup = checkup(&ask(&healthy(), &[0, 0, 1]));
     let nodes_not_checked = (CheckName::Nodes, Severity::NotChecked);
