@@ -52,6 +52,15 @@ pub fn imported_size(view: &View) -> Option<u64> {
     importing_nodes.map(|it| it.tree_size).max()
 }
 
+/// The size of the log while every voter that answers takes only the lost entries of a recovery. `None` otherwise.
+pub(crate) fn refilled_size(view: &View) -> Option<u64> {
+    let ordinals = voters(view);
+    let voting_nodes = || view.statuses().filter(|it| ordinals.contains(&it.ordinal));
+    let is_refilling = voting_nodes().all(|it| faults::find(it, &[Cause::Refilling]).is_some());
+    let size = voting_nodes().map(|it| it.tree_size).max();
+    size.filter(|_| is_refilling)
+}
+
 /// The ordinals of the voters, by the newest member list of a node that has a log. Empty if there is none.
 pub fn voters(view: &View) -> BTreeSet<u64> {
     view.newest_members_status().map_or_default(view::voters)

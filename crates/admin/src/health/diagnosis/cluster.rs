@@ -27,9 +27,9 @@ pub(super) fn diagnose(
         diagnosis.add(checks::NO_ANSWER, message);
         return panels;
     }
-    if let Some(size) = health::imported_size(view) {
+    if let Some(step) = recovery_step(view) {
         let message = format!(
-            "a recovery has restored {size} entries so far; wait for `tally recover start`, or run it again if it was interrupted"
+            "{step}; wait for `tally recover start`, or run it again if it was interrupted"
         );
         diagnosis.add(checks::IMPORTING, message);
     }
@@ -64,6 +64,17 @@ pub(super) fn diagnose(
     };
     let panel = |it: &NodePanel| culprit_panel(&it.name, culprit, slow_leader.is_some());
     panels.iter().map(panel).collect()
+}
+
+/// How far a recovery has come. `None` unless one runs or was interrupted.
+fn recovery_step(view: &View) -> Option<String> {
+    if let Some(size) = health::imported_size(view) {
+        return Some(format!("a recovery has restored {size} entries so far"));
+    }
+    let size = health::refilled_size(view)?;
+    Some(format!(
+        "the nodes take no new report until a recovery has sent the lost entries again, and the log has {size} entries so far"
+    ))
 }
 
 fn culprit_panel(name: &str, culprit: &str, is_slow: bool) -> NodePanel {
@@ -165,7 +176,7 @@ fn check_majority(observation: &Observation, unseen_count: usize, diagnosis: &mu
         let message = format!("{leader} leads and has a majority");
         diagnosis.pass(CheckName::Leader, message);
     }
-    if why_leaderless.is_none() && health::imported_size(view).is_some() {
+    if why_leaderless.is_none() && recovery_step(view).is_some() {
         return;
     }
     if ready_count == 0 {

@@ -211,6 +211,8 @@ fn unreachable_panel(name: &str, observation: &Observation, history: &History) -
 pub(super) fn check_faults(view: &View, diagnosis: &mut Diagnosis) {
     let is_shared = |cause| SHARED_CAUSES.contains(&cause) && count_faulty(view, cause) > 1;
     let is_leaderless = health::why_leaderless(view).is_some();
+    // The recovery has a finding of its own.
+    let is_explained = |cause| cause == Cause::Refilling && health::refilled_size(view).is_some();
     let mut listed_causes = BTreeSet::new();
     for status in view.statuses() {
         let node = &status.node;
@@ -220,7 +222,8 @@ pub(super) fn check_faults(view: &View, diagnosis: &mut Diagnosis) {
             diagnosis.add_for_node(Some(node), checks::EMPTY_MEMBER, message);
             continue;
         }
-        for fault in health::local_faults(status, is_leaderless) {
+        let own_faults = health::local_faults(status, is_leaderless);
+        for fault in own_faults.filter(|it| !is_explained(it.cause)) {
             let name = fault.name;
             let why = fault.reason();
             let check = checks::check_for_cause(fault.cause);

@@ -283,6 +283,25 @@ fn health_names_the_import_of_a_recovery_and_not_its_symptoms() {
     assert!(crate::members::health::untested_nodes(&observation.view).is_empty());
 }
 
+#[test]
+fn health_names_the_refill_of_a_recovery_only_if_every_voter_is_closed() {
+    let close = |observation: &mut Observation, indexes: &[usize]| {
+        observation.fail(indexes, Cause::Refilling, "intake: only lost reports");
+        observation.statuses().for_each(|it| it.tree_size = 590);
+    };
+    let excerpt = "lost entries again, and the log has 590 entries";
+    let health = check(
+        |it| close(it, &[0, 1, 2]),
+        [NO_RECEIPTS, "TallyNoLeader", excerpt],
+    );
+    assert_eq!(health.verdict.problems.len(), 1, "{health}");
+    let excerpt = "n3 fails its check \"intake\"";
+    check(
+        |it| close(it, &[2]),
+        [NO_MARGIN, "TallyNodeUnwell", excerpt],
+    );
+}
+
 const SLOW_READ: &str = "linearizable_read: no leader confirmed the state within a second";
 
 #[test]
