@@ -157,7 +157,8 @@ pub fn primary_faults(status: &NodeStatus, leaderless: bool) -> Vec<Fault<'_>> {
     if is_unlinked {
         faults.retain(|fault| fault.cause != Cause::SignsLate);
     }
-    // A node with another tree accepts no checkpoint, although the others give receipts. Imported leaves get none.
+    // A node with another tree accepts no checkpoint, although the others give receipts. Nodes of earlier releases
+    // also count imported leaves, which get none.
     if is_importing(status) || faults.iter().any(|it| it.cause == Cause::CosigningStopped) {
         faults.retain(|fault| fault.cause != Cause::ReceiptsPending);
     }
