@@ -17,7 +17,7 @@ use std::ffi::OsString;
 use std::io::Write as _;
 use std::process::ExitCode;
 
-use clap::{CommandFactory as _, FromArgMatches as _, Parser, Subcommand};
+use clap::{ArgMatches, CommandFactory as _, FromArgMatches as _, Parser, Subcommand};
 
 use administrator::debug::DebugCommand;
 use administrator::pages::PagesCommand;
@@ -42,6 +42,9 @@ struct Cli {
     quiet: bool,
     #[command(subcommand)]
     command: TallyCommand,
+    /// Whether the command has `--local`, and it was not given.
+    #[arg(skip)]
+    offers_local: bool,
 }
 
 /// The longest line of a help text.
@@ -167,12 +170,21 @@ pub fn run(arguments: impl IntoIterator<Item = OsString>) -> ExitCode {
     };
     match dispatch(cli.command, output) {
         Ok(exit) => exit.into(),
-        Err(failure) => {
+        Err(mut failure) => {
+            if let Some(advice) = &mut failure.advice
+                && failure.may_lack_majority
+                && cli.offers_local
+            {
+                advice.push('\n');
+                advice.push_str(LOCAL_ADVICE);
+            }
             output.print_failure(&failure);
             failure.exit.into()
         }
     }
 }
+
+const LOCAL_ADVICE: &str = "if no majority of the nodes answers, add --local to read one node's figures, which may be behind";
 
 fn command() -> clap::Command {
     shared::expected_election::add_fingerprint_flag(Cli::command())
@@ -182,13 +194,21 @@ fn command() -> clap::Command {
 fn parse(arguments: &[OsString]) -> Result<Cli, clap::Error> {
     let matches = command().try_get_matches_from(arguments);
     matches
-        .and_then(|it| Cli::from_arg_matches(&it))
+        .and_then(|it| from_matches(&it))
         .map_err(|plain_error| {
             let with_help = help::with_help(command(), arguments).try_get_matches_from(arguments);
             let mut error = with_help.err().unwrap_or(plain_error);
             help::suggest(&command(), arguments, &mut error);
             error
         })
+}
+
+fn from_matches(matches: &ArgMatches) -> Result<Cli, clap::Error> {
+    let mut cli = Cli::from_arg_matches(matches)?;
+    if let Some((_, flags)) = matches.subcommand() {
+        cli.offers_local = matches!(flags.try_get_one::<bool>("local"), Ok(Some(&false)));
+    }
+    Ok(cli)
 }
 
 /// Prints clap's message: help and version on standard output, anything else as an error.

@@ -164,6 +164,9 @@ async fn node_without_a_majority_gives_figures_only_to_callers_who_say_local() {
     assert!(refused.contains("may be behind"), "{refused}");
     assert!(refused.contains("now: run `tally status`"), "{refused}");
     assert!(!stage.folder().join("copy").exists());
+    assert!(!refused.contains("--local"), "{refused}");
+    let refused = run("results").printed();
+    assert!(refused.contains("add --local"), "{refused}");
 
     cluster.start_node(others[0]).unwrap();
     reader.wait_for("/v1/exports/press", StatusCode::OK).await;

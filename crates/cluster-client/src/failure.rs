@@ -20,6 +20,9 @@ pub struct CliError {
     #[serde(rename = "now", skip_serializing_if = "Option::is_none")]
     pub advice: Option<String>,
     pub exit: Exit,
+    /// Whether a node runs but cannot answer now, as without a majority.
+    #[serde(skip)]
+    pub may_lack_majority: bool,
 }
 
 pub type CliResult<T = Exit> = Result<T, CliError>;
@@ -31,6 +34,7 @@ impl CliError {
             what: what.into(),
             why: Vec::new(),
             advice: None,
+            may_lack_majority: false,
         }
     }
 

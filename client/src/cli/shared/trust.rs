@@ -206,7 +206,8 @@ pub(crate) fn no_answer_failure(action: &str, error: &connection::Error) -> CliE
             "check the addresses (TALLY_NODES), the certificate (TALLY_CA) and the network";
         ("no node answers", advice)
     };
-    let failure = CliError::new(Exit::NoAnswer, format!("cannot {action}: {reason}"));
+    let mut failure = CliError::new(Exit::NoAnswer, format!("cannot {action}: {reason}"));
+    failure.may_lack_majority = errors.iter().any(|(_, it)| it.is_transient());
     failure.why_each(causes).advise(advice)
 }
 
