@@ -3,11 +3,12 @@
 
 pub(crate) mod practice;
 
+use std::collections::BTreeSet;
 use std::path::Path;
 
 use cluster_client::random::Random;
 use cluster_client::{CliError, CliResult, file_io};
-use receipt::leaf::{Enrol, KeyPurpose, Role};
+use receipt::leaf::{Enrol, KeyPurpose, KeyReference, Role};
 use receipt::{
     Election, Header, Leaf, Manifest, NodeLine, PersonKey, RecoveredPrefix, VersionStart,
 };
@@ -103,15 +104,54 @@ pub fn write_unsigned(folder: &Path, manifest: &Manifest, policies: &[String; 2]
 /// in force without a line. The keys of a large headquarters would not fit into a manifest.
 pub fn restored_keys<L: AsRef<[u8]>>(previous: &Manifest, leaves: &[L]) -> Vec<PersonKey> {
     let entries = leaves.iter().map(|leaf| Leaf::parse_entry(leaf.as_ref()));
-    let enrolments = entries.filter_map(|entry| match entry {
-        Ok((Leaf::Enrol(enrol), _)) => Some(enrol),
+    let changes = entries.filter_map(|entry| match entry {
+        Ok((Leaf::Manifest(manifest), _)) => Some(KeyChange::Version(manifest.keys)),
+        Ok((Leaf::Enrol(enrol), _)) => Some(KeyChange::Enrolment(Box::new(enrol))),
+        Ok((Leaf::Revoke(revoke), _)) => Some(KeyChange::Revocation(revoke.key)),
         Ok(_) | Err(_) => None,
     });
-    apply_enrolments(previous.keys.clone(), enrolments.collect())
+    apply_enrolments(previous.keys.clone(), lasting_enrolments(changes))
+}
+
+/// A leaf that gives or takes a person's role.
+#[derive(Debug)]
+enum KeyChange {
+    Version(Vec<PersonKey>),
+    Enrolment(Box<Enrol>),
+    Revocation(KeyReference),
+}
+
+/// The enrolments in the order of the log, without those whose key was later revoked or dropped by a version. A new
+/// line in a version would give a dropped key its role again.
+fn lasting_enrolments(changes: impl DoubleEndedIterator<Item = KeyChange>) -> Vec<Enrol> {
+    let mut enrolments = Vec::new();
+    let mut ended_keys = BTreeSet::<KeyReference>::new();
+    let mut later_version: Option<Vec<PersonKey>> = None;
+    for change in changes.rev() {
+        match change {
+            KeyChange::Version(people) => {
+                if let Some(later_people) = &later_version {
+                    let dropped = people.iter().filter(|it| !later_people.contains(it));
+                    ended_keys.extend(dropped.map(|it| KeyReference::from(&it.key)));
+                }
+                later_version = Some(people);
+            }
+            // The key that it replaced must not return in its place.
+            KeyChange::Enrolment(enrol) if ended_keys.contains(&KeyReference::from(&enrol.key)) => {
+                ended_keys.extend(enrol.replaces);
+            }
+            KeyChange::Enrolment(enrol) => enrolments.push(*enrol),
+            KeyChange::Revocation(key) => {
+                ended_keys.insert(key);
+            }
+        }
+    }
+    enrolments.reverse();
+    enrolments
 }
 
 /// Adds the enrolled administrators. Each takes the place of the administrator whom they replaced. A revoked
-/// key may stay listed: that does not make it valid again, and each role needs enough people.
+/// key that is listed may stay listed: that does not make it valid again, and each role needs enough people.
 fn apply_enrolments(mut people: Vec<PersonKey>, enrolments: Vec<Enrol>) -> Vec<PersonKey> {
     for enrol in enrolments {
         let KeyPurpose::Role(role @ Role::Admin) = enrol.purpose else {
@@ -134,7 +174,7 @@ fn apply_enrolments(mut people: Vec<PersonKey>, enrolments: Vec<Enrol>) -> Vec<P
 #[cfg(test)]
 mod tests {
     use caucus::SubmissionId;
-    use receipt::leaf::{KeyReference, StatedReason};
+    use receipt::leaf::StatedReason;
     use tlog::{KeyName, SignerKey};
 
     use super::*;
@@ -175,6 +215,30 @@ mod tests {
         let enrolments = vec![enrol(&rekeyed, None), enrol(&other, Some(&two))];
         let people = apply_enrolments(vec![one, two], enrolments);
         assert_eq!(people, [rekeyed, other]);
+    }
+
+    #[test]
+    fn lasting_enrolments_omit_dropped_and_revoked_administrators() {
+        let [ana, ben, cleo] = ["ana", "ben", "cleo"].map(|name| person(Role::Admin, name));
+        let version =
+            |people: &[&PersonKey]| KeyChange::Version(people.iter().copied().cloned().collect());
+        let enrolment = |key, replaces| KeyChange::Enrolment(Box::new(enrol(key, replaces)));
+        let check = |later_changes: Vec<KeyChange>, expected: &[&PersonKey]| {
+            let first_changes = [version(&[&ana]), enrolment(&ben, None)];
+            let lasting = lasting_enrolments(first_changes.into_iter().chain(later_changes));
+            let keys: Vec<_> = lasting.iter().map(|it| &it.key).collect();
+            assert_eq!(keys, Vec::from_iter(expected.iter().map(|it| &it.key)));
+        };
+        // A version that never listed the key does not drop it.
+        check(vec![version(&[&ana])], &[&ben]);
+        let drop_ben = || vec![version(&[&ana, &ben]), version(&[&ana])];
+        check(drop_ben(), &[]);
+        let mut enrolled_again = drop_ben();
+        enrolled_again.push(enrolment(&ben, None));
+        check(enrolled_again, &[&ben]);
+        let revoke = |person: &PersonKey| KeyChange::Revocation(KeyReference::from(&person.key));
+        check(vec![revoke(&ben)], &[]);
+        check(vec![enrolment(&cleo, Some(&ben)), revoke(&cleo)], &[]);
     }
 
     /// A line for each of these cards would exceed the size of a manifest.
