@@ -1,8 +1,9 @@
 //! `tally drill plan`: writes the folder of a drill. It sends nothing.
 
-use std::path::PathBuf;
+use std::path::{Path, PathBuf};
 
 use clap::Args;
+use cluster_client::shell;
 use drill::{Channel, UnitPlan};
 use rehearsal::plan_tables::{read_players, read_precincts, read_sheets};
 use rehearsal::{CALLERS_PDF, DRILL_LEADER_PDF, Drill, PlanSettings, UnitChoice, VerifiedLog};
@@ -14,7 +15,8 @@ use crate::cli::headquarters::publish::require_county_in;
 use crate::cli::shared::output::count_with_noun;
 use crate::cli::shared::paper_size::PaperSize;
 use crate::cli::shared::{
-    Advise, CliResult, NetworkAndBundleFlags, Output, Progress, ReadKeyFlag, file_io, warn,
+    Advise, CliError, CliResult, Exit, NetworkAndBundleFlags, Output, Progress, ReadKeyFlag,
+    file_io, warn,
 };
 
 /// Invent a night with mistakes, and write what the drill's leader and the players need.
@@ -101,6 +103,7 @@ impl PlanDrill {
         file_io::expect_empty(&self.out).advise("give a new folder with --out DIR")?;
         let players = self.players.map(|it| read_players(&it, warn)).transpose()?;
         let source = node_source(self.remote, self.reader);
+        let reader_key = self.chairs.with_file_name(READER_KEY_FILE);
         let drill = block_on(read_log(output, &source, |log| {
             let settings = PlanSettings {
                 folder: self.out,
@@ -116,9 +119,24 @@ impl PlanDrill {
                 units: self.units.choice(log)?,
             };
             write_plan(output, log, &settings)
-        }))?;
+        }));
+        let drill = drill.map_err(|failure| advise_reader_key(failure, &reader_key))?;
         show(output, &drill)
     }
+}
+
+/// Where the folder of `tally rehearse` has the reader's key, beside the chairs' folder.
+const READER_KEY_FILE: &str = "keys/reader/reader-1.key";
+
+/// A rehearsal's folder has a key that reads the log under an embargo, so the advice names that file.
+fn advise_reader_key(failure: CliError, file: &Path) -> CliError {
+    if failure.exit != Exit::Refused || !file.is_file() {
+        return failure;
+    }
+    let key = shell::quote_path(file);
+    failure.advise(format!(
+        "add --read-key {key}, which is the key of the rehearsal's reader"
+    ))
 }
 
 impl UnitOptions {
