@@ -206,7 +206,16 @@ fn recovery_of_the_manual_starts_new_nodes_at_the_addresses_on_the_cards() {
     let laptop = Laptop::new();
     let rehearsal = laptop.rehearse("--no-embargo");
     let run = |script: &str| laptop.run(0, &format!(". rehearsal/tally.env\n{script}"));
-    run(&format!("tally log archive copy\n{manifest}"));
+    run(
+        "tally drill plan --chairs rehearsal/chairs --minutes 1 --faults 0 --calls 0 --photographs 0 --no-outage
+         tally drill run > drill.log 2>&1 &
+         trap 'kill $!; wait' EXIT
+         timeout 60 sh -c 'until grep -qs report drill/journal.jsonl; do sleep 0.2; done'",
+    );
+    // The canary can add an entry between the two commands.
+    run(&format!(
+        "for try in 1 2 3; do tally log archive copy; if {manifest}\nthen exit; fi; done; exit 1"
+    ));
     let _nodes = Cleanup(laptop.shell(&stop));
     let refusal = laptop.run(1, &start);
     assert!(refusal.contains("end the rehearsal"), "{refusal}");
@@ -218,6 +227,12 @@ fn recovery_of_the_manual_starts_new_nodes_at_the_addresses_on_the_cards() {
         let url = format!("{pages}/v1/units/alder-library/sheet");
         let sheet = run(&format!("curl -fs --noproxy '*' {url}"));
         assert!(sheet.contains("Library"), "{sheet}");
+    }
+    let statement = run("tally statement --out statement.pdf");
+    assert!(!statement.contains("time zone is unknown"), "{statement}");
+    let score = laptop.run(1, ". rehearsal/tally.env; tally drill score");
+    for sentence in ["The system: NOT FINISHED", "are valid and in the log"] {
+        assert!(score.contains(sentence), "{score}");
     }
 }
 
@@ -423,6 +438,11 @@ fn commands_under_an_embargo_compare_second_entries_and_warn_of_an_early_release
              tally {command} sheet.toml --yes --key chairs/alder-library.{key} --outbox {command}-{votes}"
         )
     };
+    check(
+        4,
+        "tally drill plan --chairs ../rehearsal/chairs",
+        "add --read-key ../rehearsal/keys/reader/reader-1.key",
+    );
     check(0, &send("attest", 7, "s.key"), "no report yet");
     check(0, &send("submit", 9, "key"), "Share it only");
     check(0, &send("attest", 8, "s.key"), "9 -> 8");

@@ -26,6 +26,7 @@ use receipt::Fingerprint;
 
 pub use self::inspection::Inspection;
 pub use self::new_nodes::RECOVERY_FOLDER;
+pub(crate) use self::new_nodes::unasked_nodes_warning;
 pub use self::server::Server;
 pub use self::settings::{HOSTING_FILE, HostingSettings, NTFY_URL, Package};
 pub use self::ssh::{Ssh, SshError};

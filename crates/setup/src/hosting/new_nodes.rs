@@ -126,7 +126,7 @@ impl<N: Narrator> Installer<'_, N> {
                 "run setup without --recover, and unpack the backup that it names; to give up that node's log, stop the node",
             ));
         }
-        if let Some(warning) = unasked_nodes_warning(view) {
+        if let Some(warning) = unasked_nodes_warning(view, "run setup without --recover") {
             self.narrator.warn(&warning);
         }
         Ok(())
@@ -189,13 +189,13 @@ fn ordinal_of(id: &str) -> Option<u64> {
 }
 
 /// A node that does not answer may be lost, or may have more than the copy. Only the organiser knows which.
-fn unasked_nodes_warning(view: &View) -> Option<String> {
+pub(crate) fn unasked_nodes_warning(view: &View, next_step: &str) -> Option<String> {
     let silent = view.silent_addresses();
     let nodes = silent.map(|(at, why)| format!("{at}: {why}"));
     let nodes = nodes.reduce(|all, next| format!("{all}; {next}"))?;
     Some(format!(
         "not checked whether these nodes have more than the copy: {nodes}. If one of them still has its disk, \
-         stop here, start that node, and run setup without --recover"
+         stop here, start that node, and {next_step}"
     ))
 }
 
@@ -213,11 +213,14 @@ mod tests {
         let mut view = View {
             nodes: vec![node("n1.example:443", Ok(NodeStatus::default()))],
         };
-        assert_eq!(unasked_nodes_warning(&view), None);
+        assert_eq!(
+            unasked_nodes_warning(&view, "run setup without --recover"),
+            None
+        );
         for address in ["n2.example:443", "n3.example:443"] {
             view.nodes.push(node(address, Err(NodeFailure::TimedOut)));
         }
-        let warning = unasked_nodes_warning(&view).unwrap();
+        let warning = unasked_nodes_warning(&view, "run setup without --recover").unwrap();
         let nodes = "copy: n2.example:443: no answer in time; n3.example:443: no answer in time.";
         assert!(warning.contains(nodes), "{warning}");
     }

@@ -8,15 +8,18 @@ use admin::certificate::{CertificateAndKey, CertificateAuthority};
 use admin::members::{View, poll_until};
 use admin::recovery::LogCopy;
 use cluster_client::clock::{Clock as _, SystemClock};
-use cluster_client::connection::Connections;
+use cluster_client::connection::{Connections, NodeAddress};
 use cluster_client::random::SystemRandom;
 use cluster_client::{CliError, CliResult, Exit, Narrator, OrFail, bundle, file_io, shell};
 use files::whole::{Access, Unfinished};
 use receipt::leaf::Role;
 use receipt::{BundledManifest, Election, Leaf, Manifest, NodeLine};
+use serde::{Deserialize, Serialize};
 use tlog::{Origin, SignedNote, SignerKey, sha256};
 
 use super::{RecoveryVersion, write_unsigned};
+use crate::folder::Folder;
+use crate::hosting::unasked_nodes_warning;
 use crate::node_process::{find_node_program, is_node_running, node_command};
 use crate::{DevCluster, NodeKeys, NodePlan, make_log_key, make_node_keys, write_node};
 
@@ -69,6 +72,52 @@ impl<'p> PracticeNodes<'p> {
     pub fn manifest_lines(&self) -> Vec<NodeLine> {
         let nodes = self.nodes.iter();
         nodes.map(|(_, keys)| keys.manifest_line()).collect()
+    }
+
+    /// Refuses if an old node has more leaves than the copy, as setup does on real machines.
+    pub async fn check_old_nodes(&self, copy: &LogCopy, narrator: impl Narrator) -> CliResult<()> {
+        let Some(connections) = self.connect_to_old_nodes()? else {
+            narrator.warn(
+                "not checked whether an old node has more than the copy: tally.env names no nodes",
+            );
+            return Ok(());
+        };
+        let view = View::fetch(&connections).await;
+        let genesis = copy.election.genesis().as_bytes().as_slice();
+        let old_nodes = view.statuses().filter(|it| it.genesis == genesis);
+        let longest = old_nodes.max_by_key(|it| it.checkpoint_size);
+        let copy_size = u64::try_from(copy.leaves.len()).unwrap_or(u64::MAX);
+        let next_step = "make a new copy with `tally log archive DIR`";
+        if let Some(status) = longest.filter(|it| it.checkpoint_size > copy_size) {
+            let what = format!(
+                "{} still has {} entries, and the copy only {copy_size}; nothing was changed",
+                status.node, status.checkpoint_size
+            );
+            let advice = format!("{next_step}; to give up those entries, stop the old nodes");
+            return Err(CliError::usage(what).advise(advice));
+        }
+        if let Some(warning) = unasked_nodes_warning(&view, next_step) {
+            narrator.warn(&warning);
+        }
+        Ok(())
+    }
+
+    /// Only `tally.env` names the nodes of an earlier recovery. `None` if the folder names no nodes.
+    fn connect_to_old_nodes(&self) -> CliResult<Option<Connections>> {
+        let folder = Folder::at(self.development);
+        if !folder.has("tally.env") {
+            return Ok(None);
+        }
+        let environment = folder.read("tally.env")?;
+        let Some(list) = exported_value(&environment, "TALLY_NODES") else {
+            return Ok(None);
+        };
+        let what = "cannot ask the nodes that tally.env names";
+        let addresses: Result<Vec<_>, _> = list.split(',').map(NodeAddress::parse).collect();
+        let addresses = addresses.or_fail(Exit::Usage, what)?;
+        let ca = file_io::read(&folder.path("ca.crt"))?;
+        let connections = Connections::open(&addresses, &ca);
+        connections.map(Some).or_fail(Exit::Usage, what)
     }
 
     /// As many of the authority's keys as its threshold requires.
@@ -126,17 +175,39 @@ impl<'p> PracticeNodes<'p> {
         };
         let now = SystemClock::start().unix();
         let mut ports = card_ports(self.environment.as_deref().unwrap_or_default());
+        let publisher = self.old_publisher_section(election)?;
         for (plan, keys) in &self.nodes {
             let folder = folder.join("nodes").join(plan.id.as_str());
             let config = write_node(&folder, &cluster, plan, keys, now)?;
-            if let Some(port) = ports.next() {
-                let old = file_io::read_text(&config)?;
-                let text = format!("{old}\n[pages]\nlisten = \"127.0.0.1:{port}\"\n");
-                file_io::replace(&config, text.as_bytes())?;
-            }
+            let old = file_io::read_text(&config)?;
+            let section = |port| format!("\n[pages]\nlisten = \"127.0.0.1:{port}\"\n");
+            let pages = ports.next().map_or_default(section);
+            file_io::replace(&config, format!("{old}{pages}\n{publisher}").as_bytes())?;
         }
         Ok(())
     }
+
+    /// The day and the time zone are not in the log, so they come from an old node's settings, if a file is left.
+    fn old_publisher_section(&self, election: &Election) -> CliResult<String> {
+        let folder = Folder::at(self.development);
+        let nodes = election.first_version().manifest().nodes.iter();
+        let mut files = nodes.map(|node| format!("nodes/{}/node.toml", node.id));
+        let Some(file) = files.find(|it| folder.has(it)) else {
+            return Ok(String::new());
+        };
+        let mut settings: PublisherSettings = folder.read_toml(&file)?;
+        if let Some(publisher) = &mut settings.publisher {
+            // That address ends with the rehearsal.
+            publisher.remove("readers");
+        }
+        toml::to_string(&settings).or_unreadable(&folder.path(&file))
+    }
+}
+
+/// The part of `node.toml` that the new nodes inherit.
+#[derive(Debug, Serialize, Deserialize)]
+struct PublisherSettings {
+    publisher: Option<toml::Table>,
 }
 
 /// The ports lie between those that rehearsals take by default, so the old nodes can be started again.
@@ -155,12 +226,19 @@ fn free_addresses() -> CliResult<Vec<[SocketAddr; 3]>> {
 
 /// The ports of the two addresses on a rehearsal's cards, from its `tally.env`.
 fn card_ports(environment: &str) -> impl Iterator<Item = u16> {
-    environment.lines().filter_map(|line| {
-        let first = line.strip_prefix("export TALLY_PAGES=");
-        let value = first.or_else(|| line.strip_prefix("export TALLY_SECOND_PAGES="))?;
-        let address = value.trim_matches('\'').strip_prefix("http://")?;
+    let names = ["TALLY_PAGES", "TALLY_SECOND_PAGES"].into_iter();
+    names.filter_map(move |name| {
+        let address = exported_value(environment, name)?.strip_prefix("http://")?;
         address.rsplit_once(':')?.1.parse().ok()
     })
+}
+
+/// The value that `tally.env` gives a variable last. It must need no escapes, as addresses do not.
+fn exported_value<'e>(environment: &'e str, name: &str) -> Option<&'e str> {
+    let prefix = format!("export {name}=");
+    let mut lines = environment.lines().rev();
+    let value = lines.find_map(|line| line.strip_prefix(prefix.as_str()))?;
+    Some(value.trim_matches('\''))
 }
 
 fn write_signed(

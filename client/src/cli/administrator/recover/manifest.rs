@@ -3,15 +3,12 @@
 use std::net::SocketAddr;
 use std::path::{Path, PathBuf};
 
-use admin::members::View;
-use admin::recovery::{LogCopy, root_of};
+use admin::recovery::root_of;
 use clap::Args;
 use cluster_client::clock::{Clock as _, SystemClock};
-use cluster_client::connection::{Connections, NodeAddress};
 use cluster_client::random::SystemRandom;
 use cluster_client::shell;
 use files::whole::Access;
-use futures::FutureExt as _;
 use receipt::{NodeLine, ShortCode};
 use serde::Serialize;
 use setup::{PracticeNodes, recovery_version, write_unsigned};
@@ -19,7 +16,7 @@ use tlog::{Origin, sha256};
 
 use crate::cli::authority::{parse_addresses, parse_origin, plan};
 use crate::cli::block_on;
-use crate::cli::shared::{BundleFlags, CliError, CliResult, Output, Passphrases, file_io, warn};
+use crate::cli::shared::{BundleFlags, CliError, CliResult, Output, Passphrases, file_io};
 
 /// Write the manifest version that continues from a copy of the log, with a new log name and new nodes.
 #[derive(Debug, Args)]
@@ -96,10 +93,8 @@ impl WriteManifest {
         let manifest = &draft.manifest;
         plan::warn_of_separate_log_keys(manifest);
         file_io::expect_empty(&self.out)?;
-        if let Some(folder) = &self.development {
-            block_on(warn_of_longer_log(folder, &copy).map(Ok))?;
-        }
         let configs = if let Some(nodes) = &practice {
+            block_on(nodes.check_old_nodes(&copy, output))?;
             let key_files = nodes.authority_key_files(manifest);
             let keys = self.passphrases.open_signers(output, &key_files)?;
             nodes.write(&self.out, &copy, &draft, &keys)?
@@ -144,37 +139,6 @@ impl WriteManifest {
             Some(_) => format!("{signed}; start the new nodes, then run `tally recover start`"),
         }
     }
-}
-
-/// Warns if an old node still runs with more leaves than the copy. This is no refusal, because a rehearsal may still
-/// run, and its canary then adds leaves all the time.
-async fn warn_of_longer_log(development: &Path, copy: &LogCopy) {
-    let Some(connections) = connect_to_old_nodes(development) else {
-        return;
-    };
-    let view = View::fetch(&connections).await;
-    let genesis = copy.election.genesis().as_bytes().as_slice();
-    let old_nodes = view.statuses().filter(|it| it.genesis == genesis);
-    let longest = old_nodes.max_by_key(|it| it.checkpoint_size);
-    let copy_size = u64::try_from(copy.leaves.len()).unwrap_or(u64::MAX);
-    if let Some(status) = longest.filter(|it| it.checkpoint_size > copy_size) {
-        warn(&format!(
-            "{} still has {} entries, and the copy only {copy_size}; to keep them, run `tally log archive DIR` \
-             before you stop that node, and give `--log DIR` to `tally recover start`",
-            status.node, status.checkpoint_size
-        ));
-    }
-}
-
-/// The nodes in the folder's `tally.env`; `None` if it names none.
-fn connect_to_old_nodes(development: &Path) -> Option<Connections> {
-    let environment = file_io::read_text(&development.join("tally.env")).ok()?;
-    let mut lines = environment.lines().rev();
-    let list = lines.find_map(|it| it.strip_prefix("export TALLY_NODES="))?;
-    let addresses = list.trim_matches('\'').split(',').map(NodeAddress::parse);
-    let addresses = addresses.collect::<Result<Vec<_>, _>>().ok()?;
-    let ca = file_io::read(&development.join("ca.crt")).ok()?;
-    Connections::open(&addresses, &ca).ok()
 }
 
 fn read_node_line(file: &Path) -> CliResult<NodeLine> {
