@@ -438,11 +438,8 @@ fn commands_under_an_embargo_compare_second_entries_and_warn_of_an_early_release
              tally {command} sheet.toml --yes --key chairs/alder-library.{key} --outbox {command}-{votes}"
         )
     };
-    check(
-        4,
-        "tally drill plan --chairs ../rehearsal/chairs",
-        "add --read-key ../rehearsal/keys/reader/reader-1.key",
-    );
+    let advice = "add --read-key keys/reader/reader-1.key";
+    check(4, "tally drill plan --chairs chairs", advice);
     check(0, &send("attest", 7, "s.key"), "no report yet");
     check(0, &send("submit", 9, "key"), "Share it only");
     check(0, &send("attest", 8, "s.key"), "9 -> 8");
