@@ -54,14 +54,14 @@ async fn everything_is_lost(stage: &Stage, folders: &Folders) {
     for n in COPIED..COPIED + LATER {
         stage.send_report(n).await.unwrap();
     }
-    check_refusal_of_shorter_copy(&laptop, folders);
+    check_warning_of_longer_log(&laptop, folders);
     for ordinal in stage.cluster.ordinals() {
         stage.cluster.kill(ordinal).await.unwrap();
     }
 }
 
 /// The old nodes still run, and have more than the copy.
-fn check_refusal_of_shorter_copy(laptop: &Laptop<'_>, folders: &Folders) {
+fn check_warning_of_longer_log(laptop: &Laptop<'_>, folders: &Folders) {
     let manifest = laptop.program(&["recover", "manifest", "--from", &folders.copy]);
     let manifest = manifest
         .arg_line("--origin tally.example/unused --node 127.0.0.1:1,127.0.0.1:2,127.0.0.1:3")
@@ -69,10 +69,9 @@ fn check_refusal_of_shorter_copy(laptop: &Laptop<'_>, folders: &Folders) {
         .arg(laptop.stage.folder().join("unused"))
         .arg("--development")
         .arg(&laptop.stage.cluster.paths.folder);
-    let refusal = manifest.run().exits(2).stderr;
+    let warnings = manifest.run().exits(0).stderr;
     let expected = format!("entries, and the copy only {}", COPIED + 1);
-    assert!(refusal.contains(&expected), "{refusal}");
-    assert!(!laptop.stage.folder().join("unused").exists());
+    assert!(warnings.contains(&expected), "{warnings}");
 }
 
 pub(crate) fn laptop(stage: &Stage) -> Laptop<'_> {
@@ -130,9 +129,6 @@ pub(crate) fn start_new_nodes(
     words.extend(["--origin", &origin, "--out", &folders.recovery]);
     words.extend(["--development", &development]);
     words.extend(triples.iter().flat_map(|three| ["--node", three.as_str()]));
-    // Some tests keep old nodes with a longer log running. The command would refuse if it knew their addresses.
-    let environment = stage.cluster.paths.folder.join("tally.env");
-    std::fs::write(environment, "").unwrap();
     let answer = laptop.run_json(&words, 0);
     assert_eq!(answer["signed"], true, "{answer}");
     let binary = programs::path("tally-node").unwrap();

@@ -70,8 +70,6 @@ fn recover(night: &CanaryNight) -> (Vec<ChildProcess>, String) {
         .collect();
     let machines = free.chunks(3).map(|it| format!("--node {}", it.join(",")));
     let machines = machines.collect::<Vec<_>>().join(" ");
-    // A surviving node has more than the backup. The command would refuse if it knew that node's address.
-    std::fs::write(night.path("election/tally.env"), "").unwrap();
     let origin = &night.cluster.keyed_election.plan.origin;
     let answer = tally(
         night,

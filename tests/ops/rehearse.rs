@@ -212,10 +212,7 @@ fn recovery_of_the_manual_starts_new_nodes_at_the_addresses_on_the_cards() {
          trap 'kill $!; wait' EXIT
          timeout 60 sh -c 'until grep -qs report drill/journal.jsonl; do sleep 0.2; done'",
     );
-    // The canary can add an entry between the two commands.
-    run(&format!(
-        "for try in 1 2 3; do tally log archive copy; if {manifest}\nthen exit; fi; done; exit 1"
-    ));
+    run(&format!("tally log archive copy\n{manifest}"));
     let _nodes = Cleanup(laptop.shell(&stop));
     let refusal = laptop.run(1, &start);
     assert!(refusal.contains("end the rehearsal"), "{refusal}");

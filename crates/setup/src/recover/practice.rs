@@ -74,7 +74,8 @@ impl<'p> PracticeNodes<'p> {
         nodes.map(|(_, keys)| keys.manifest_line()).collect()
     }
 
-    /// Refuses if an old node has more leaves than the copy, as setup does on real machines.
+    /// Warns if an old node has more leaves than the copy. This is no refusal, because a rehearsal may still run, and
+    /// its canary then adds leaves all the time.
     pub async fn check_old_nodes(&self, copy: &LogCopy, narrator: impl Narrator) -> CliResult<()> {
         let Some(connections) = self.connect_to_old_nodes()? else {
             narrator.warn(
@@ -87,15 +88,14 @@ impl<'p> PracticeNodes<'p> {
         let old_nodes = view.statuses().filter(|it| it.genesis == genesis);
         let longest = old_nodes.max_by_key(|it| it.checkpoint_size);
         let copy_size = u64::try_from(copy.leaves.len()).unwrap_or(u64::MAX);
-        let next_step = "make a new copy with `tally log archive DIR`";
         if let Some(status) = longest.filter(|it| it.checkpoint_size > copy_size) {
-            let what = format!(
-                "{} still has {} entries, and the copy only {copy_size}; nothing was changed",
+            narrator.warn(&format!(
+                "{} still has {} entries, and the copy only {copy_size}; to keep them, run `tally log archive DIR` \
+                 before you stop that node, and give `--log DIR` to `tally recover start`",
                 status.node, status.checkpoint_size
-            );
-            let advice = format!("{next_step}; to give up those entries, stop the old nodes");
-            return Err(CliError::usage(what).advise(advice));
+            ));
         }
+        let next_step = "make a new copy with `tally log archive DIR`";
         if let Some(warning) = unasked_nodes_warning(&view, next_step) {
             narrator.warn(&warning);
         }
