@@ -12,8 +12,8 @@
 use std::hint::black_box;
 
 use caucus::{
-    Alignments, Award, Basis, County, Delegates, ElectionRules, OpenReason, People, Results,
-    Roster, Scale, Sign, Standing, Totals, Unit, UnitInput, Worksheet, award, outlook,
+    Alignments, Award, Basis, County, Delegates, ElectionRules, OpenReason, PartyDecisions, People,
+    Results, Roster, Scale, Sign, Standing, Totals, Unit, UnitInput, Worksheet, award, outlook,
 };
 use criterion::{BatchSize, BenchmarkId, Criterion, criterion_group, criterion_main};
 
@@ -176,6 +176,7 @@ fn can_still_change(criterion: &mut Criterion) {
                         &night.roster,
                         states,
                         &std::collections::BTreeMap::new(),
+                        &PartyDecisions::default(),
                     )
                     .unwrap()
                 },

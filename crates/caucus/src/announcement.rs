@@ -8,6 +8,7 @@ use core::iter::once;
 
 use crate::headline::{Sentence, format_margin};
 use crate::id::GroupId;
+use crate::national_delegates::NationalDelegates;
 use crate::outlook::OpenReason;
 use crate::phrases::{count_with_noun, list_in_words, with_commas};
 use crate::quantity::Delegates;
@@ -16,11 +17,14 @@ use crate::ranking::{Line, Measure, Ranking, Seat, Winners};
 impl Ranking {
     /// The words while the count runs.
     pub fn interim_sentences(&self) -> Vec<Sentence> {
-        self.unofficial_sentences(("passing", "Passing so far"), ("failing", "Failing so far"))
+        let mut sentences =
+            self.unofficial_sentences(("passing", "Passing so far"), ("failing", "Failing so far"));
+        sentences.extend(self.national_sentences(false));
+        sentences
     }
 
-    /// The words for figures that differ from the certified ones. `precincts` are those that have changed.
-    pub fn correction_sentences(&self, precincts: &[String]) -> Vec<Sentence> {
+    /// The words for figures that differ from the `certified` ones. `precincts` are those that have changed.
+    pub fn correction_sentences(&self, certified: &Self, precincts: &[String]) -> Vec<Sentence> {
         const MAX_NAMED: usize = 3;
         let count = with_commas(&precincts.len());
         let (cause, names) = match precincts.len() {
@@ -36,7 +40,15 @@ impl Ranking {
             vec![Sentence::new("corrected", [], count, text).with_template_args(names)];
         let pass = ("would_pass", "It would pass");
         let fail = ("would_fail", "It would fail");
+        sentences.extend(self.change_of_first_place(certified));
+        let has_same_delegates = self.has_delegates_of(certified);
+        let unmoved = || Sentence::plain("national_unmoved", "No delegate moves");
+        sentences.extend(has_same_delegates.then(unmoved));
+        sentences.extend(self.delegate_moves(certified));
         sentences.extend(self.unofficial_sentences(pass, fail));
+        if !has_same_delegates {
+            sentences.extend(self.national_sentences(false));
+        }
         let winners = self.winners();
         if self.elects_winners() && !winners.is_in_doubt {
             let causes = self.vacancy_causes(&winners).into_iter();
@@ -75,8 +87,46 @@ impl Ranking {
             let text = "This count does not decide the contest";
             sentences.push(Sentence::plain("partial", text));
         }
-        sentences.extend(self.national_sentences(false));
+        sentences.extend(self.tie_ruling_sentence());
         sentences
+    }
+
+    fn has_delegates_of(&self, other: &Self) -> bool {
+        let seats = |it: &Self| it.delegates().map(NationalDelegates::seats_by_allocation);
+        self.delegates().is_some()
+            && seats(self) == seats(other)
+            && self.delegate_moves(other).is_none()
+    }
+
+    /// In a vote for delegates, the title does not say who is first. So a change of that needs a sentence.
+    fn change_of_first_place(&self, certified: &Self) -> Option<Sentence> {
+        let [old, new] = [certified, self].map(|it| it.first_place().0);
+        let is_same = old
+            .iter()
+            .map(|it| &it.group)
+            .eq(new.iter().map(|it| &it.group));
+        let is_known = !old.is_empty() && !new.is_empty() && self.doubtful_units().is_empty();
+        (self.is_vote_for_delegates() && is_known && !is_same).then(|| {
+            let [old_names, new_names] = [old, new].map(|it| self.join_names(it, "and"));
+            let text = format!("It puts {new_names} first instead of {old_names}");
+            Sentence::new(
+                "puts_first",
+                new.iter().chain(old),
+                new.len().to_string(),
+                text,
+            )
+        })
+    }
+
+    fn tie_ruling_sentence(&self) -> Option<Sentence> {
+        let shares = &self.tie_ruling.as_ref()?.shares;
+        let lines = self
+            .lines()
+            .iter()
+            .filter(|it| shares.contains_key(&it.group));
+        let names = self.join_names(lines.clone(), "and");
+        let text = format!("The party has broken the tie for {names}");
+        Some(Sentence::new("tie_broken", lines, String::new(), text))
     }
 
     /// Whether the candidates with a seat are elected. A partial count, a poll and a vote for delegates only say who has
@@ -93,16 +143,23 @@ impl Ranking {
         !self.method().is_partial_count()
             && (is_filled || !self.elects_winners())
             && !self.has_open_delegates()
-            && self.doubtful_sheet_count == 0
     }
 
     /// Whether the party must decide who gets some of the national delegates.
     pub fn has_open_delegates(&self) -> bool {
-        self.delegates().is_some_and(|it| {
-            let mut unnamed_lines = self.lines().iter().filter(|line| line.has_several_people());
-            it.open_seats() > Delegates::ZERO
-                || unnamed_lines.any(|line| it.seats_of(&line.group) > Delegates::ZERO)
-        })
+        let mut allocations = self
+            .delegates()
+            .into_iter()
+            .flat_map(NationalDelegates::allocations);
+        allocations.any(|it| !it.questions.is_empty())
+    }
+
+    /// Whether sheets that cannot be right decide a seat or a delegate.
+    pub fn is_in_doubt(&self) -> bool {
+        let delegates = self
+            .delegates()
+            .map_or_default(NationalDelegates::seats_in_doubt);
+        !self.doubtful_units().is_empty() || delegates > Delegates::ZERO
     }
 
     /// The words for certified figures: who is elected or what has passed, and what the party must still settle.
@@ -145,6 +202,7 @@ impl Ranking {
             _ => ("elected", format!("Elected: {names}")),
         };
         let mut sentences = vec![Sentence::new(kind, elected_lines, String::new(), text)];
+        sentences.extend(self.tie_ruling_sentence());
         if winners.elected.len() == usize::from(self.method().seats()) {
             sentences.extend(self.margin_sentence());
             let threshold_line = self.threshold_line();
@@ -156,8 +214,19 @@ impl Ranking {
         sentences
     }
 
-    /// The first of the final words, for an outcome that has changed since.
-    pub fn certified_title(&self) -> Vec<Sentence> {
+    /// What was certified, for an outcome that has changed to `current`. It names the part that has changed.
+    pub fn certified_title(&self, current: &Self) -> Vec<Sentence> {
+        if current.has_delegates_of(self) && current.change_of_first_place(self).is_some() {
+            let (leaders, _) = self.first_place();
+            let verb = if leaders.len() == 1 { "was" } else { "were" };
+            let text = format!("{} {verb} certified first", self.join_names(leaders, "and"));
+            return vec![Sentence::new(
+                "certified_first",
+                leaders,
+                String::new(),
+                text,
+            )];
+        }
         let mut sentences = self.final_sentences();
         sentences.truncate(1);
         for title in &mut sentences {

@@ -104,6 +104,21 @@ impl ContestRules {
         self.threshold_counts_ballots() && voters.is_some_and(|voters| ballots > voters)
     }
 
+    /// The ballots that a sheet counts and gives to no line. If a figure is too low, they may be its votes.
+    pub(crate) fn ballots_without_votes(&self, unit: &Unit, sheet: &Worksheet) -> u64 {
+        let [ballots, rejected] = ["ballots", "rejected"].map(|name| {
+            let column = ColumnId::parse(name).filter(|it| self.has_total_of(*it));
+            column.map_or(0, |it| sheet.number(it, None))
+        });
+        let voters = unit.delegates_or_voters().filter(|it| *it > 0);
+        let explained = sheet
+            .total(self.form().result_sum())
+            .saturating_add(rejected);
+        ballots
+            .min(voters.unwrap_or(ballots))
+            .saturating_sub(explained)
+    }
+
     pub(crate) fn base_terms_of(&self, sheet: &Worksheet) -> BaseTerms {
         let votes = |group: &_| sheet.sum_of_group(self.form().result_sum(), group);
         self.base_terms(votes, |column| sheet.number(column, None))

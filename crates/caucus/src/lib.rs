@@ -42,6 +42,7 @@ mod ballots;
 mod basis;
 mod column;
 mod cross_checks;
+mod delegate_table;
 mod delegate_worth;
 mod delegates;
 mod edit;
@@ -66,6 +67,7 @@ mod results;
 mod roll;
 mod roster;
 mod rules;
+mod ruling;
 mod scale;
 mod sde;
 mod special_groups;
@@ -85,6 +87,7 @@ pub use column::{Cell, Column, ColumnId};
 pub use cross_checks::{
     Difference, SheetFingerprints, differences, silent_while_neighbours_report,
 };
+pub use delegate_table::{PartLine, PartTable, VoteMove};
 pub use delegate_worth::{DelegateWorth, RoundedScore};
 pub use delegates::{Award, TieToBreak, award, delegates_to_elect, is_award_permitted};
 pub use edit::{AppliedEdit, Edit, EditSubject};
@@ -126,6 +129,7 @@ pub use rules::{
     MAX_SHEETS, Method, NationalRules, Pool, RequiredShare, Rounding, SatelliteStep, Share,
     SheetRules, ViabilityRule, ViabilityStep,
 };
+pub use ruling::{Part, PartyDecisions, PartyQuestion, Ruling};
 pub use scale::{Scale, ScaledScore, ScaledWorth};
 pub use sde::{Score, percent};
 pub use special_groups::{LineKind, is_answer};

@@ -2,7 +2,10 @@
 //! (R11), and a count by its votes.
 //!
 //! A group with the winner's share of the whole takes all. Otherwise each part is divided separately, among the groups
-//! that have the threshold's share there, or goes to the first of them. Abstentions are no votes. A seat for which groups are tied stays open.
+//! that have the threshold's share there, or goes to the first of them. Abstentions are no votes. A seat for which groups
+//! are tied stays open until the party has ruled on it.
+
+mod division;
 
 use alloc::collections::{BTreeMap, BTreeSet};
 use alloc::format;
@@ -17,6 +20,7 @@ use crate::roster::{Roster, Unit};
 use crate::rules::{
     Base, ContestRules, DelegateRounding, DelegateRule, ElectionRules, RequiredShare,
 };
+use crate::ruling::{Part, PartyDecisions, PartyQuestion, Ruling};
 use crate::sde::Score;
 use crate::special_groups::LineKind;
 
@@ -27,29 +31,32 @@ pub(crate) type SeatsByAllocation = Vec<BTreeMap<GroupId, Delegates>>;
 
 #[derive(Debug, Clone, PartialEq, Eq)]
 pub struct NationalDelegates {
-    /// By district, ascending: its precincts and the pools that count for it.
-    pub districts: Vec<(DistrictId, Allocation)>,
-    /// At large, by the statewide result.
-    pub at_large: Allocation,
-    /// Pledged party leaders and elected officials, by the statewide result.
-    pub party_leaders: Allocation,
+    /// In the order of [`DelegateRule::parts`]. A district has its precincts, and the pools that count for it.
+    pub parts: Vec<(Part, Allocation)>,
 }
 
 /// Seats divided among groups.
 ///
-/// INVARIANT: the seats given and those left open are together all seats.
-#[derive(Debug, Clone, PartialEq, Eq)]
+/// INVARIANT: the seats that are given, open and in doubt are together all seats.
+#[derive(Debug, Clone, Default, PartialEq, Eq)]
 pub struct Allocation {
     pub seats: Delegates,
     /// Seats by group; a group that is not listed has none.
     pub by_group: BTreeMap<GroupId, Delegates>,
     /// The seats that the arithmetic leaves open.
     pub open: OpenSeats,
+    /// The seats that sheets which cannot be right could move.
+    pub in_doubt: Delegates,
+    /// What the party must still settle here. Empty while a seat is in doubt.
+    pub questions: Vec<PartyQuestion>,
+    /// The rulings that `by_group` includes. Empty while a seat is in doubt.
+    pub rulings: Vec<Ruling>,
 }
 
 /// Seats that the arithmetic does not give.
-#[derive(Debug, Clone, PartialEq, Eq)]
+#[derive(Debug, Clone, Default, PartialEq, Eq)]
 pub enum OpenSeats {
+    #[default]
     None,
     /// Groups with equal claims, for which too few seats are left.
     Tied {
@@ -69,13 +76,21 @@ impl NationalDelegates {
 
     /// Every allocation: the districts, at large, party leaders.
     pub fn allocations(&self) -> impl Iterator<Item = &Allocation> {
-        let districts = self.districts.iter().map(|(_, allocation)| allocation);
-        districts.chain([&self.at_large, &self.party_leaders])
+        self.parts.iter().map(|(_, allocation)| allocation)
     }
 
-    /// The seats that no group has.
+    /// The seats that the arithmetic gives to no group.
     pub fn open_seats(&self) -> Delegates {
         Delegates::sum(self.allocations().map(Allocation::open_seats))
+    }
+
+    pub fn seats_in_doubt(&self) -> Delegates {
+        Delegates::sum(self.allocations().map(|it| it.in_doubt))
+    }
+
+    /// The seats that groups have.
+    pub fn given_seats(&self) -> Delegates {
+        Delegates::sum(self.allocations().map(Allocation::given_seats))
     }
 
     pub(crate) fn seats_by_allocation(&self) -> SeatsByAllocation {
@@ -95,11 +110,80 @@ impl Allocation {
             OpenSeats::NobodyQualifies => self.seats,
         }
     }
+
+    fn given_seats(&self) -> Delegates {
+        Delegates::sum(self.by_group.values().copied())
+    }
+
+    /// Gives the seats on which the party has ruled, and lists the other questions. `unnamed` are the lines for several
+    /// people.
+    fn settle(&mut self, part: &Part, unnamed: &[GroupId], rulings: &[Ruling]) {
+        let tied_groups = match &self.open {
+            OpenSeats::Tied { groups, .. } => groups.clone(),
+            OpenSeats::None | OpenSeats::NobodyQualifies => Vec::new(),
+        };
+        let claims = unnamed
+            .iter()
+            .map(|id| (alloc::vec![id.clone()], self.seats_of(id)));
+        let claims: Vec<_> = claims.chain([(tied_groups, self.open_seats())]).collect();
+        for (mut among, seats) in claims.into_iter().filter(|(_, it)| it.get() > 0) {
+            among.sort();
+            let question = PartyQuestion {
+                part: part.clone(),
+                among,
+                count: seats.get(),
+            };
+            let Some(ruling) = rulings.iter().find(|it| it.question() == question) else {
+                self.questions.push(question);
+                continue;
+            };
+            match question.among.as_slice() {
+                [line] => self.change_seats(line, |it| it.saturating_sub(seats.get())),
+                _ => self.open = OpenSeats::None,
+            }
+            for (group, share) in &ruling.shares {
+                self.change_seats(group, |it| it.saturating_add(*share));
+            }
+            self.rulings.push(ruling.clone());
+        }
+    }
+
+    fn change_seats(&mut self, group: &GroupId, change: impl FnOnce(u64) -> u64) {
+        match change(self.seats_of(group).get()) {
+            0 => self.by_group.remove(group),
+            seats => self
+                .by_group
+                .insert(group.clone(), Delegates::of_sum(seats)),
+        };
+    }
+
+    /// Leaves each group only the seats that it also has in the other case.
+    fn keep_common_seats(&mut self, other: &Self) {
+        if (&self.by_group, &self.open) == (&other.by_group, &other.open) {
+            return;
+        }
+        for group in self.by_group.clone().keys() {
+            self.change_seats(group, |it| it.min(other.seats_of(group).get()));
+        }
+        *self = Self {
+            seats: self.seats,
+            in_doubt: self
+                .seats
+                .checked_sub(self.given_seats())
+                .unwrap_or_default(),
+            by_group: core::mem::take(&mut self.by_group),
+            ..Self::default()
+        };
+    }
 }
 
 /// The national delegates that these results give. `None` if the rules allocate none.
-pub fn allocate_national(rules: &ContestRules, results: &Results) -> Option<NationalDelegates> {
-    Some(Apportionment::new(rules, results)?.delegates())
+pub fn allocate_national(
+    rules: &ContestRules,
+    results: &Results,
+    decisions: &PartyDecisions,
+) -> Option<NationalDelegates> {
+    Some(Apportionment::new(rules, results, decisions)?.delegates())
 }
 
 /// A rule for delegates with the votes that it divides.
@@ -109,6 +193,9 @@ pub(crate) struct Apportionment {
     pub(crate) statewide: Votes,
     /// Each district of the rule that has its own votes.
     pub(crate) districts: BTreeMap<DistrictId, Votes>,
+    decisions: PartyDecisions,
+    /// The lines for several people.
+    unnamed: Vec<GroupId>,
 }
 
 impl ContestRules {
@@ -133,7 +220,11 @@ impl ContestRules {
 }
 
 impl Apportionment {
-    pub(crate) fn new(rules: &ContestRules, results: &Results) -> Option<Self> {
+    pub(crate) fn new(
+        rules: &ContestRules,
+        results: &Results,
+        decisions: &PartyDecisions,
+    ) -> Option<Self> {
         let rule = rules.national_rule()?;
         let is_award = rules.award().is_some();
         let votes = |rows: Option<&Vec<ResultRow>>| -> Votes {
@@ -147,9 +238,15 @@ impl Apportionment {
         let goes_by_state = rule.rounding == DelegateRounding::MostVotes;
         let ids = ids.filter(|id| is_award || !id.is_statewide() && !goes_by_state);
         let districts = ids.map(|id| (id.clone(), votes(results.districts.get(id))));
+        let groups = rules.groups().iter().map(|it| it.id.clone());
+        let is_unnamed = |id: &GroupId| {
+            id.has_several_people() || rules.line_kind(id) == LineKind::SeveralPeople
+        };
         Some(Self {
             statewide: votes(Some(&results.statewide)),
             districts: districts.collect(),
+            decisions: decisions.clone(),
+            unnamed: groups.filter(is_unnamed).collect(),
             rule,
         })
     }
@@ -164,113 +261,91 @@ impl Apportionment {
         }
     }
 
+    /// Gives every group in one precinct this many more votes.
+    pub(crate) fn raise(&mut self, district: Option<&DistrictId>, votes: u64) {
+        let district = district.and_then(|id| self.districts.get_mut(id));
+        for (_, total) in district.into_iter().flatten().chain(&mut self.statewide) {
+            *total = total.plus(&Score::of_number(votes));
+        }
+    }
+
+    /// The votes that divide a part.
+    pub(crate) fn votes_of(&self, part: &Part) -> &Votes {
+        match part {
+            Part::District(id) => self.districts.get(id).unwrap_or(&self.statewide),
+            Part::Seats | Part::AtLarge | Part::PartyLeaders => &self.statewide,
+        }
+    }
+
+    /// The groups whose delegates in a part go to the others.
+    pub(crate) fn passed_over(&self, part: &Part) -> &[GroupId] {
+        let applies = self.rule.passes_on_withdrawn && !matches!(part, Part::District(_));
+        if applies {
+            &self.decisions.withdrawn
+        } else {
+            &[]
+        }
+    }
+
+    /// One part with the party's rulings. `winner` takes all in the whole state.
+    pub(crate) fn divide(
+        &self,
+        (part, seats): &(Part, Delegates),
+        votes: &Votes,
+        winner: Option<&GroupId>,
+    ) -> Allocation {
+        let only_winner = winner.map(|group| Votes::from([(group.clone(), Score::of_number(1))]));
+        let votes = only_winner.as_ref().unwrap_or(votes);
+        let mut allocation = self.rule.allocate(votes, *seats, self.passed_over(part));
+        allocation.settle(part, &self.unnamed, &self.decisions.rulings);
+        allocation
+    }
+
     pub(crate) fn delegates(&self) -> NationalDelegates {
         let winner = self.rule.winner(&self.statewide);
-        let only_winner = winner.map(|group| Votes::from([(group.clone(), Score::of_number(1))]));
-        let divide = |votes: &Votes, seats: Delegates| {
-            let votes = only_winner.as_ref().unwrap_or(votes);
-            self.rule.allocate(votes, seats)
-        };
-        let districts = self.rule.districts.iter();
-        let votes_in = |id| self.districts.get(id).unwrap_or(&self.statewide);
-        NationalDelegates {
-            districts: districts
-                .map(|(id, seats)| (id.clone(), divide(votes_in(id), *seats)))
-                .collect(),
-            at_large: divide(&self.statewide, self.rule.at_large),
-            party_leaders: divide(&self.statewide, self.rule.party_leaders),
-        }
-    }
-}
-
-impl DelegateRule {
-    /// The group that takes all delegates with these votes of the whole state.
-    pub(crate) fn winner<'v>(&self, votes: &'v Votes) -> Option<&'v GroupId> {
-        let winning_share = self.takes_all_share?;
-        let total = votes.values().cloned().sum();
-        let mut lines = votes
-            .iter()
-            .filter(|(id, _)| !self.never_winning.contains(id));
-        lines.find_map(|(group, count)| winning_share.is_reached(count, &total).then_some(group))
-    }
-
-    /// The groups that share a part, the most votes first.
-    pub(crate) fn qualified_groups<'v>(&self, votes: &'v Votes) -> Vec<(&'v GroupId, &'v Score)> {
-        let total = votes.values().cloned().sum();
-        let has_enough = |count: &Score| {
-            *count > Score::zero() && self.threshold.is_none_or(|it| it.is_reached(count, &total))
-        };
-        let mut qualified_votes: Vec<_> = votes.iter().filter(|(_, it)| has_enough(it)).collect();
-        qualified_votes.retain(|(id, _)| !self.never_winning.contains(id));
-        qualified_votes.sort_by(|(_, one), (_, other)| other.cmp(one));
-        qualified_votes
-    }
-
-    pub(crate) fn allocate(&self, votes: &Votes, seats: Delegates) -> Allocation {
-        let mut qualified_votes = self.qualified_groups(votes);
-        if !self.rounding.is_proportional()
-            && let Some(&(_, top_votes)) = qualified_votes.first()
-        {
-            qualified_votes.retain(|(_, count)| *count == top_votes);
-        }
-        let total: Score = qualified_votes.iter().map(|&(_, it)| it.clone()).sum();
-        let shares = qualified_votes.iter().map(|(group, count)| {
-            let (whole, remainder) = count.share_of(&total, seats);
-            (*group, whole, remainder)
+        let parts = self.rule.parts().into_iter().map(|sized_part| {
+            let allocation = self.divide(&sized_part, self.votes_of(&sized_part.0), winner);
+            (sized_part.0, allocation)
         });
-        let mut shares: Vec<(&GroupId, Delegates, Score)> = shares.collect();
-        let open = match self.rounding {
-            _ if seats == Delegates::ZERO => OpenSeats::None,
-            _ if qualified_votes.is_empty() => OpenSeats::NobodyQualifies,
-            DelegateRounding::MostVotes | DelegateRounding::MostVotesByPart if shares.len() > 1 => {
-                let groups = shares.drain(..).map(|(group, ..)| group.clone()).collect();
-                OpenSeats::Tied { groups, seats }
-            }
-            DelegateRounding::MostVotes | DelegateRounding::MostVotesByPart => OpenSeats::None,
-            DelegateRounding::UpFromTop => round_up(&mut shares, seats),
-            DelegateRounding::LargestFraction => {
-                shares.sort();
-                let awarded_total = Delegates::sum(shares.iter().map(|(_, whole, _)| *whole));
-                let vacant = seats.checked_sub(awarded_total).unwrap_or_default();
-                give_remaining(&mut shares, vacant)
-            }
-        };
-        shares.retain(|(_, seats, _)| *seats > Delegates::ZERO);
-        let by_group = shares.into_iter();
-        let by_group = by_group.map(|(group, seats, _)| (group.clone(), seats));
-        Allocation {
-            seats,
-            by_group: by_group.collect(),
-            open,
+        NationalDelegates {
+            parts: parts.collect(),
         }
     }
-}
 
-/// Rounds descending shares up, until no seat is left. Each of equal groups gets what it would get as the last of them.
-fn round_up(shares: &mut [(&GroupId, Delegates, Score)], seats: Delegates) -> OpenSeats {
-    let mut vacant = seats.get();
-    let mut open = OpenSeats::None;
-    for equal_shares in shares.chunk_by_mut(|(_, whole, rest), (_, next_whole, next_rest)| {
-        (whole, rest) == (next_whole, next_rest)
-    }) {
-        let count = u64::try_from(equal_shares.len()).unwrap_or(u64::MAX);
-        let mut undivided_seats = vacant;
-        let mut claimed_seats = 0;
-        for (_, whole, remainder) in equal_shares.iter_mut() {
-            let has_remainder = *remainder > Score::zero();
-            let claim = whole.get().saturating_add(has_remainder.into());
-            claimed_seats = claim.saturating_mul(count);
-            *whole = Delegates::of_sum(claim.saturating_sub(claimed_seats.saturating_sub(vacant)));
-            undivided_seats = undivided_seats.saturating_sub(whole.get());
+    /// The delegates that stand if some sheets are wrong. `trusted` has the sums without these sheets, and `highest` the
+    /// most that each group can have with them. The cases are that one group has its least, that it has its most, and
+    /// that it alone has votes there. Leaving the sheets out is not enough, because that also lowers the rivals.
+    ///
+    /// The cases between these are not tried. One of them can differ, for example if a third group just reaches the threshold.
+    pub(crate) fn delegates_between(&self, trusted: &Self, highest: &Self) -> NationalDelegates {
+        let groups = highest.statewide.iter();
+        let groups = groups.filter(|(id, votes)| trusted.statewide.get(*id) != Some(*votes));
+        let cases = groups.flat_map(|(id, _)| {
+            [
+                self.with_line_of(trusted, id),
+                self.with_line_of(highest, id),
+                trusted.with_line_of(highest, id),
+            ]
+        });
+        let mut delegates = self.delegates();
+        for case in cases.chain([trusted.clone()]) {
+            let other = case.delegates();
+            for ((_, allocation), other) in delegates.parts.iter_mut().zip(other.allocations()) {
+                allocation.keep_common_seats(other);
+            }
         }
-        if claimed_seats > vacant && undivided_seats > 0 {
-            let groups = equal_shares.iter().map(|&(id, ..)| id.clone()).collect();
-            let seats = Delegates::of_sum(undivided_seats);
-            open = OpenSeats::Tied { groups, seats };
-        }
-        vacant = vacant.saturating_sub(claimed_seats);
+        delegates
     }
-    open
+
+    /// These sums, but with one group's votes from the other ones.
+    fn with_line_of(&self, other: &Self, group: &GroupId) -> Self {
+        let mut mixed = self.clone();
+        let areas = mixed.districts.values_mut().chain([&mut mixed.statewide]);
+        for (votes, other) in areas.zip(other.districts.values().chain([&other.statewide])) {
+            votes.extend(other.get(group).map(|it| (group.clone(), it.clone())));
+        }
+        mixed
+    }
 }
 
 impl Roster {
@@ -310,90 +385,5 @@ impl Roster {
             "the delegates and the precincts must have the same districts, but only one of them has district {}",
             list_in_words(&different, "and")
         ))
-    }
-}
-
-/// Gives the seats that whole shares leave over to the groups with the largest remainders, until equal remainders
-/// compete for too few seats. Fewer seats are left over than there are groups, because each remainder is less than one
-/// seat.
-fn give_remaining(shares: &mut [(&GroupId, Delegates, Score)], mut vacant: Delegates) -> OpenSeats {
-    let one = Delegates::of_sum(1);
-    let mut ceiling: Option<Score> = None;
-    while vacant > Delegates::ZERO {
-        let is_lower = |rest: &Score| ceiling.as_ref().is_none_or(|ceiling| rest < ceiling);
-        let remainders = shares.iter().map(|(_, _, rest)| rest);
-        let Some(largest) = remainders.filter(|rest| is_lower(rest)).max().cloned() else {
-            break;
-        };
-        let tied_shares = shares.iter().filter(|(_, _, rest)| *rest == largest);
-        let groups: Vec<GroupId> = tied_shares.map(|(group, ..)| (*group).clone()).collect();
-        let count = u64::try_from(groups.len()).unwrap_or(u64::MAX);
-        let Some(rest) = vacant.get().checked_sub(count) else {
-            let seats = vacant;
-            return OpenSeats::Tied { groups, seats };
-        };
-        for (_, seats, _) in shares.iter_mut().filter(|(_, _, rest)| *rest == largest) {
-            *seats = seats.checked_add(one).unwrap_or(*seats);
-        }
-        vacant = Delegates::of_sum(rest);
-        ceiling = Some(largest);
-    }
-    OpenSeats::None
-}
-
-#[cfg(test)]
-mod tests {
-    use super::*;
-
-    fn divide(seats: u64, worth: &[(&str, u64)]) -> (Vec<u64>, OpenSeats) {
-        let rule = DelegateRule {
-            threshold: RequiredShare::read("15%"),
-            ..DelegateRule::default()
-        };
-        let votes = worth
-            .iter()
-            .map(|(id, worth)| (GroupId::parse(id).unwrap(), Score::of_number(*worth)));
-        let allocation = rule.allocate(&votes.collect(), Delegates::of_sum(seats));
-        let seats = worth.iter().map(|(id, _)| {
-            let group = GroupId::parse(id).unwrap();
-            allocation.seats_of(&group).get()
-        });
-        (seats.collect(), allocation.open)
-    }
-
-    /// 45, 30, 20 of 100 are shared out over 95, the 5 take no part: 3.3, 2.2, 1.5 of seven.
-    #[test]
-    fn seats_go_by_largest_remainder_among_those_with_the_share() {
-        let open = OpenSeats::None;
-        let worth = [("a", 45), ("b", 30), ("c", 20), ("d", 5)];
-        assert_eq!(divide(7, &worth), (alloc::vec![3, 2, 2, 0], open.clone()));
-        assert_eq!(divide(0, &worth), (alloc::vec![0, 0, 0, 0], open.clone()));
-        // Exactly fifteen of a hundred are enough.
-        let worth = [("a", 85), ("b", 15)];
-        assert_eq!(divide(6, &worth), (alloc::vec![5, 1], open));
-    }
-
-    #[test]
-    fn equal_remainders_for_the_last_seat_are_left_open() {
-        let groups = ["a", "b"].map(|id| GroupId::parse(id).unwrap());
-        let open = OpenSeats::Tied {
-            groups: groups.into(),
-            seats: Delegates::of_sum(1),
-        };
-        // 2.5 each of five; both of six have three.
-        assert_eq!(
-            divide(5, &[("a", 40), ("b", 40)]),
-            (alloc::vec![2, 2], open)
-        );
-        let even = (alloc::vec![3, 3], OpenSeats::None);
-        assert_eq!(divide(6, &[("a", 40), ("b", 40)]), even);
-    }
-
-    #[test]
-    fn where_nobody_qualifies_all_seats_are_open() {
-        let many = ["a", "b", "c", "d", "e", "f", "g", "h"].map(|id| (id, 1));
-        let none_qualify = (alloc::vec![0; 8], OpenSeats::NobodyQualifies);
-        assert_eq!(divide(7, &many), none_qualify);
-        assert_eq!(divide(7, &[]), (Vec::new(), OpenSeats::NobodyQualifies));
     }
 }

@@ -7,49 +7,72 @@ use alloc::{format, vec};
 
 use crate::headline::Sentence;
 use crate::id::{DistrictId, GroupId};
-use crate::national_delegates::{Apportionment, NationalDelegates, OpenSeats, Votes};
-use crate::phrases::{count_with_plural, list_in_words, with_commas};
+use crate::national_delegates::{Allocation, Apportionment, NationalDelegates, OpenSeats, Votes};
+use crate::phrases::{count_with_noun, count_with_plural, list_in_words};
 use crate::quantity::Delegates;
 use crate::ranking::{Line, Ranking};
 use crate::rules::{DelegateRounding, RequiredShare};
+use crate::ruling::Part;
 use crate::sde::Score;
 
 #[derive(PartialEq, Eq, PartialOrd, Ord)]
 enum OpenSeatCause<'d> {
     Tie(Option<&'d DistrictId>, &'d [GroupId]),
     Threshold(Option<&'d DistrictId>),
+    Withdrawal,
     NoVotes(Option<&'d DistrictId>),
 }
 
 impl Ranking {
-    /// Who has how many delegates, and which are open. Empty without delegates, and without a vote. Until they are
-    /// final, a caucus speaks of its delegates only if it can name none.
+    /// Who has how many delegates, and which are open or in doubt. Empty without delegates, and without a vote. Until
+    /// they are final, a caucus speaks only of the doubt.
     pub fn national_sentences(&self, is_final: bool) -> Vec<Sentence> {
         let apportionment = self.apportionment.as_ref();
-        let Some(apportionment) = apportionment.filter(|it| has_votes(&it.statewide)) else {
+        let apportionment = apportionment.filter(|it| has_votes(&it.statewide));
+        let Some((apportionment, delegates)) = apportionment.zip(self.delegates()) else {
             return Vec::new();
         };
-        let Some(delegates) = self.delegates() else {
-            let number = with_commas(&self.doubtful_sheet_count);
-            let subject = count_with_plural(&number, "precinct is", "precincts are");
-            let kind = if self.is_vote_for_delegates() {
-                ""
-            } else {
-                "national "
-            };
-            let text = format!("No {kind}delegates yet: {subject} being checked");
-            return vec![Sentence::new("national_being_checked", [], number, text)];
-        };
+        let doubt = doubt_sentence(delegates);
         if !is_final && !self.is_vote_for_delegates() {
-            return Vec::new();
+            return Vec::from_iter(doubt);
         }
         let mut winners: Vec<&Line> = self.lines().iter().collect();
         winners.retain(|it| delegates.seats_of(&it.group) > Delegates::ZERO);
         winners.sort_by_key(|it| core::cmp::Reverse(delegates.seats_of(&it.group)));
         let mut sentences =
-            Vec::from_iter(self.winners_sentence(apportionment, &delegates, &winners, is_final));
-        sentences.extend(self.open_sentences(apportionment, &delegates));
-        sentences.extend(winners.into_iter().filter(|it| it.has_several_people()).map(|line| {
+            Vec::from_iter(self.winners_sentence(apportionment, delegates, &winners, is_final));
+        sentences.extend(doubt);
+        sentences.extend(self.settlement_sentences(apportionment, &delegates.parts));
+        sentences
+    }
+
+    /// What the party has settled in these parts, and what it must still settle.
+    pub(crate) fn settlement_sentences(
+        &self,
+        apportionment: &Apportionment,
+        parts: &[(Part, Allocation)],
+    ) -> Vec<Sentence> {
+        let allocations = || parts.iter().map(|(_, allocation)| allocation);
+        let ruled_seats = |line: &Line| {
+            let rulings = allocations().flat_map(|it| &it.rulings);
+            let shares = rulings.filter_map(|it| it.shares.get(&line.group).copied());
+            shares.fold(0, u64::saturating_add)
+        };
+        let ruled_lines = self.lines().iter().filter(|it| ruled_seats(it) > 0);
+        let mut sentences: Vec<Sentence> = ruled_lines
+            .map(|line| {
+                let number = ruled_seats(line).to_string();
+                let delegates = count_with_noun(&number, "delegate");
+                let text = format!("The party's ruling gives {delegates} to {}", line.name);
+                Sentence::new("national_ruled", [line], number, text)
+            })
+            .collect();
+        sentences.extend(self.open_sentences(apportionment, parts));
+        let is_unnamed = |line: &&Line| {
+            let mut questions = allocations().flat_map(|it| &it.questions);
+            questions.any(|it| it.among.iter().eq([&line.group]))
+        };
+        sentences.extend(self.lines().iter().filter(is_unnamed).map(|line| {
             let text = format!(
                 "“{}” has the votes of several people. They are not counted by name; the party must decide",
                 line.name
@@ -59,11 +82,11 @@ impl Ranking {
         sentences
     }
 
-    /// The delegates that are another candidate's than in the ranking `before`. `None` if none is, and if sheets that
-    /// cannot be right decide them.
+    /// The delegates that are another candidate's than in the ranking `before`. `None` if none is. Sheets that
+    /// cannot be right count as they are, so that one of them hides no other move.
     pub fn delegate_moves(&self, before: &Self) -> Option<Sentence> {
-        let old = before.delegates()?;
-        let new = self.delegates()?;
+        let old = before.counted_delegates()?;
+        let new = self.counted_delegates()?;
         let surplus = |higher: &NationalDelegates, lower: &NationalDelegates| {
             let surplus = |it: &Line| {
                 higher
@@ -120,7 +143,8 @@ impl Ranking {
         let total = rule.total().to_string();
         let takes_all = rule.rounding == DelegateRounding::MostVotes
             || rule.winner(&apportionment.statewide).is_some();
-        let (kind, args, text) = if takes_all {
+        let has_all = delegates.seats_of(&leader.group) == rule.total();
+        let (kind, args, text) = if takes_all && has_all {
             let share = self.share_of(&leader.group)?;
             let name = self.join_names([leader], "");
             let text = format!("{name} takes all {total}, with {share}% of the votes");
@@ -138,12 +162,12 @@ impl Ranking {
     fn open_sentences(
         &self,
         apportionment: &Apportionment,
-        delegates: &NationalDelegates,
+        parts: &[(Part, Allocation)],
     ) -> Vec<Sentence> {
         let share = apportionment.rule.threshold.map(RequiredShare::in_words);
         let share = share.unwrap_or_default();
         let mut sentences = Vec::new();
-        for (cause, seats) in open_by_cause(apportionment, delegates) {
+        for (cause, seats) in open_by_cause(apportionment, parts) {
             let mut tied_lines: Vec<&Line> = Vec::new();
             let (kind, district, text) = match cause {
                 OpenSeatCause::Tie(id, groups) => {
@@ -154,6 +178,10 @@ impl Ranking {
                 }
                 OpenSeatCause::Threshold(id) => {
                     ("national_unqualified", id, format!("nobody has {share}"))
+                }
+                OpenSeatCause::Withdrawal => {
+                    let text = "all who qualify have withdrawn".into();
+                    ("national_all_withdrawn", None, text)
                 }
                 OpenSeatCause::NoVotes(id) => {
                     ("national_no_votes", id, "no votes are in the sums".into())
@@ -170,27 +198,47 @@ impl Ranking {
     }
 }
 
-fn has_votes(votes: &Votes) -> bool {
+/// `75 delegates stand, and 2 are being checked`. `None` if none is in doubt.
+fn doubt_sentence(delegates: &NationalDelegates) -> Option<Sentence> {
+    let [given, in_doubt] = [delegates.given_seats(), delegates.seats_in_doubt()];
+    let text = match given.get() {
+        0 => count_with_plural(in_doubt, "delegate is", "delegates are"),
+        _ => format!(
+            "{}, and {}",
+            count_with_plural(given, "delegate stands", "delegates stand"),
+            count_with_plural(in_doubt, "is", "are")
+        ),
+    };
+    let text = format!("{text} being checked");
+    let sentence = Sentence::new("national_in_doubt", [], in_doubt.to_string(), text);
+    (in_doubt > Delegates::ZERO).then(|| sentence.with_template_args(vec![given.to_string()]))
+}
+
+pub(crate) fn has_votes(votes: &Votes) -> bool {
     votes.values().any(|count| *count > Score::zero())
 }
 
 fn open_by_cause<'d>(
     apportionment: &'d Apportionment,
-    delegates: &'d NationalDelegates,
+    parts: &'d [(Part, Allocation)],
 ) -> BTreeMap<OpenSeatCause<'d>, u64> {
-    let districts = delegates.districts.iter();
-    let districts = districts.map(|(id, it)| (apportionment.districts.get_key_value(id), it));
-    let allocations = districts.chain([
-        (None, &delegates.at_large),
-        (None, &delegates.party_leaders),
-    ]);
     let mut open: BTreeMap<OpenSeatCause<'_>, u64> = BTreeMap::new();
-    for (district, allocation) in allocations {
+    for (part, allocation) in parts {
+        let district = match part {
+            Part::District(id) => apportionment.districts.get_key_value(id),
+            Part::Seats | Part::AtLarge | Part::PartyLeaders => None,
+        };
+        let qualification = apportionment
+            .rule
+            .qualification(apportionment.votes_of(part));
         let id = district.map(|(id, _)| id);
         let has_votes = district.is_none_or(|(_, votes)| has_votes(votes));
         let cause = match &allocation.open {
             OpenSeats::None => continue,
             OpenSeats::Tied { groups, .. } => OpenSeatCause::Tie(id, groups),
+            OpenSeats::NobodyQualifies if !qualification.groups.is_empty() => {
+                OpenSeatCause::Withdrawal
+            }
             OpenSeats::NobodyQualifies if has_votes => OpenSeatCause::Threshold(id),
             OpenSeats::NobodyQualifies => OpenSeatCause::NoVotes(id),
         };

@@ -36,6 +36,7 @@ use crate::ranking::Ranking;
 use crate::results::Results;
 use crate::roster::{County, Roster, Unit, UnitKind};
 use crate::rules::{ContestRules, SheetRules};
+use crate::ruling::PartyDecisions;
 use crate::scale::{Scale, ScaledScore, ScaledWorth};
 use crate::sde::Score;
 use crate::standing::Standing;
@@ -202,6 +203,7 @@ pub fn outlook<'a>(
     roster: &Roster,
     units: impl IntoIterator<Item = UnitInput<'a>>,
     claims: &ClaimsByUnit,
+    decisions: &PartyDecisions,
 ) -> Result<Vec<Outlook>, TotalsError> {
     let units: Vec<UnitInput<'a>> = units.into_iter().collect();
     let scale = Scale::of(roster.sections());
@@ -214,7 +216,7 @@ pub fn outlook<'a>(
     areas.extend(districts.into_iter().cloned().map(OutlookArea::District));
     let outlooks = areas.into_iter().filter_map(|area| input.first_place(area));
     Ok(outlooks
-        .map(|outlook| input.with_outcome(outlook))
+        .map(|outlook| input.with_outcome(outlook, decisions))
         .collect())
 }
 

@@ -10,6 +10,7 @@ use crate::national_delegates::{Apportionment, NationalDelegates, SeatsByAllocat
 use crate::results::{ResultRow, Results};
 use crate::roster::{Roster, Unit};
 use crate::rules::{Base, ContestRules, Method, RequiredShare};
+use crate::ruling::{Part, PartyDecisions, PartyQuestion, Ruling};
 use crate::sde::Score;
 use crate::special_groups::LineKind;
 use crate::worksheet::Worksheet;
@@ -32,8 +33,12 @@ pub struct Ranking {
     pub(crate) has_abstentions_in_base: bool,
     /// In a whole contest with national delegates.
     pub(crate) apportionment: Option<Apportionment>,
-    /// The number of impossible sheets, if the delegates differ without them.
-    pub(crate) doubtful_sheet_count: usize,
+    /// Those of the apportionment, without the ones that are in doubt.
+    delegates: Option<NationalDelegates>,
+    /// Before rule level 5, one delegate in doubt keeps all of them out of what a certification fixes.
+    has_undecided_delegates: bool,
+    /// How the party has broken the tie for the last seats.
+    pub(crate) tie_ruling: Option<Ruling>,
 }
 
 #[derive(Debug, Clone, Copy, PartialEq, Eq)]
@@ -61,11 +66,6 @@ pub struct Line {
 impl Line {
     pub(crate) fn can_lead(&self) -> bool {
         self.kind == LineKind::Candidate && self.group.can_lead()
-    }
-
-    /// For delegates, the id `other` says so too: it is the only sign in an award and in an earlier release's rules.
-    pub(crate) fn has_several_people(&self) -> bool {
-        self.kind == LineKind::SeveralPeople || self.group.has_several_people()
     }
 }
 
@@ -100,7 +100,7 @@ pub struct Winners {
     pub question_passed: Option<bool>,
     /// Whether sheets that cannot be right decide. Everything else is then empty.
     pub is_in_doubt: bool,
-    /// The national delegates. `None` without any, and if sheets that cannot be right decide them.
+    /// The national delegates that are not in doubt.
     delegates: Option<SeatsByAllocation>,
     /// The names of those who have a seat or a delegate. Another name may be another person.
     names: BTreeMap<GroupId, String>,
@@ -138,34 +138,68 @@ impl Ranking {
     pub fn of_contest<'s>(
         (part, roster): (&ContestRules, &Roster),
         results: &Results,
-        withdrawn: &[GroupId],
+        decisions: &PartyDecisions,
         doubtful_sheets: impl Iterator<Item = (&'s Unit, &'s BTreeMap<GroupId, Score>, &'s Worksheet)>
         + Clone,
     ) -> Self {
-        let mut ranking = Self::of(part, &results.statewide, withdrawn)
+        let mut ranking = Self::of(part, &results.statewide, &decisions.withdrawn)
             .with_doubtful_sheets(part, doubtful_sheets.clone());
-        if let Some(apportionment) = Apportionment::new(part, results) {
-            let mut without_doubtful = apportionment.clone();
-            for (unit, votes, _) in doubtful_sheets.clone() {
-                without_doubtful.remove(roster.district_of(part, unit), votes);
+        if let Some(apportionment) = Apportionment::new(part, results, decisions) {
+            let mut trusted = apportionment.clone();
+            let mut highest = apportionment.clone();
+            for (unit, votes, sheet) in doubtful_sheets {
+                let district = roster.district_of(part, unit);
+                trusted.remove(district, votes);
+                highest.raise(district, part.ballots_without_votes(unit, sheet));
             }
-            // Releases before rule level 4 gave a caucus's delegates by all sheets.
-            if (part.award().is_none() || part.rule_level() > 0)
-                && without_doubtful != apportionment
-                && without_doubtful.delegates().seats_by_allocation()
-                    != apportionment.delegates().seats_by_allocation()
-            {
-                ranking.doubtful_sheet_count = doubtful_sheets.count();
-            }
+            let counted = apportionment.delegates();
+            let differs =
+                || trusted.delegates().seats_by_allocation() != counted.seats_by_allocation();
+            // Stored certifications keep their delegates. Before rule level 5 they were in doubt only if they differed
+            // without the sheets, and before level 4 never in a caucus.
+            let is_in_doubt = trusted != highest
+                && (part.rule_level() >= 5
+                    || (part.award().is_none() || part.rule_level() > 0) && differs());
+            let standing = is_in_doubt.then(|| apportionment.delegates_between(&trusted, &highest));
+            ranking.has_undecided_delegates = is_in_doubt && part.rule_level() < 5;
+            ranking.delegates = standing.or(Some(counted));
             ranking.apportionment = Some(apportionment);
         }
+        let tie = ranking.tie_for_seats();
+        let mut rulings = decisions.rulings.iter();
+        ranking.tie_ruling = rulings.find(|it| Some(it.question()) == tie).cloned();
         ranking
     }
 
-    /// The national delegates. `None` without any, and while sheets that cannot be right decide them.
-    pub fn delegates(&self) -> Option<NationalDelegates> {
-        let apportionment = self.apportionment.as_ref()?;
-        (self.doubtful_sheet_count == 0).then(|| apportionment.delegates())
+    /// The national delegates, without those that sheets which cannot be right could move.
+    pub const fn delegates(&self) -> Option<&NationalDelegates> {
+        self.delegates.as_ref()
+    }
+
+    /// The national delegates by all sheets as they are. They show what an act moves while others are in doubt.
+    pub fn counted_delegates(&self) -> Option<NationalDelegates> {
+        self.apportionment.as_ref().map(Apportionment::delegates)
+    }
+
+    /// The tie for the last seats and the delegates that no ruling has settled.
+    pub fn party_questions(&self) -> Vec<PartyQuestion> {
+        let allocations = self
+            .delegates
+            .iter()
+            .flat_map(NationalDelegates::allocations);
+        let questions = allocations.flat_map(|it| it.questions.clone());
+        self.tie_for_seats().into_iter().chain(questions).collect()
+    }
+
+    fn tie_for_seats(&self) -> Option<PartyQuestion> {
+        let tied = self.winners().tied;
+        let ahead = take_prefix(self.candidates(), |it| it.seat == Seat::Winning).len();
+        let count = usize::from(self.method.seats()).saturating_sub(ahead);
+        (self.elects_winners() && !tied.is_empty()).then(|| PartyQuestion {
+            part: Part::Seats,
+            among: tied.into_iter().collect(),
+            count: u64::try_from(count).unwrap_or(u64::MAX),
+        })
     }
 
     /// As [`Self::of`], for a county or a district. Seats and thresholds are not decided there, so it has none.
@@ -227,7 +261,9 @@ impl Ranking {
             base_name: String::new(),
             yes_index: None,
             apportionment: None,
-            doubtful_sheet_count: 0,
+            delegates: None,
+            has_undecided_delegates: false,
+            tie_ruling: None,
         };
         ranking.assign_seats();
         ranking
@@ -340,7 +376,8 @@ impl Ranking {
         if winners.is_in_doubt {
             return winners;
         }
-        winners.delegates = self.delegates().map(|it| it.seats_by_allocation());
+        let delegates = self.delegates().filter(|_| !self.has_undecided_delegates);
+        winners.delegates = delegates.map(NationalDelegates::seats_by_allocation);
         let named_lines = self.lines.iter().filter(|line| {
             let mut allocations = winners.delegates.iter().flatten();
             matches!(line.seat, Seat::Winning | Seat::Tied)
@@ -364,7 +401,15 @@ impl Ranking {
             let contenders = take_prefix(self.candidates(), |it| it.total >= line.total).len();
             let write_in_rivals = write_ins.checked_div(line.total.floor()).unwrap_or(0);
             let write_in_rivals = usize::try_from(write_in_rivals).unwrap_or(usize::MAX);
-            let list = match line.seat {
+            let (seat, contenders) =
+                match self.tie_ruling.as_ref().filter(|_| line.seat == Seat::Tied) {
+                    Some(ruling) if ruling.shares.contains_key(&line.group) => {
+                        (Seat::Winning, seats)
+                    }
+                    Some(_) => continue,
+                    None => (line.seat, contenders),
+                };
+            let list = match seat {
                 Seat::Tied => &mut winners.tied,
                 Seat::Winning if contenders.saturating_add(write_in_rivals) > seats => {
                     &mut winners.write_ins_may_beat

@@ -5,6 +5,7 @@ mod sections;
 use alloc::collections::{BTreeMap, BTreeSet};
 use alloc::format;
 use alloc::string::{String, ToString};
+use alloc::sync::Arc;
 use alloc::vec::Vec;
 use core::fmt;
 
@@ -27,7 +28,8 @@ pub struct Roster {
     sections: BTreeMap<CountyId, County>,
     /// By the id of each section.
     counties: BTreeMap<CountyId, County>,
-    units: BTreeMap<UnitId, Unit>,
+    /// A contest that every unit has shares them with the whole election.
+    units: Arc<BTreeMap<UnitId, Unit>>,
 }
 
 /// A county, or one of its sections.
@@ -98,7 +100,7 @@ impl Roster {
         let mut roster = Self {
             sections: BTreeMap::new(),
             counties: BTreeMap::new(),
-            units: BTreeMap::new(),
+            units: Arc::default(),
         };
         while let Some(line) = lines.peek() {
             let at_line = |what: String| lines.error(what);
@@ -129,7 +131,7 @@ impl Roster {
         let mut roster = Self {
             sections: sections.into_iter().map(|it| (it.id.clone(), it)).collect(),
             counties: BTreeMap::new(),
-            units: units.into_iter().map(|it| (it.id.clone(), it)).collect(),
+            units: Arc::new(units.into_iter().map(|it| (it.id.clone(), it)).collect()),
         };
         for unit in roster.units() {
             roster.check_county(unit)?;
@@ -153,7 +155,7 @@ impl Roster {
             return Err("unit lines must ascend, each once".to_string());
         }
         self.check_county(&unit)?;
-        self.units.insert(unit.id.clone(), unit);
+        Arc::make_mut(&mut self.units).insert(unit.id.clone(), unit);
         Ok(())
     }
 
@@ -177,7 +179,7 @@ impl Roster {
 
     /// Returns the name before.
     pub(crate) fn rename_unit(&mut self, id: &UnitId, name: &str) -> Result<String, String> {
-        let unit = self.units.get_mut(id);
+        let unit = Arc::make_mut(&mut self.units).get_mut(id);
         let unit = unit.ok_or_else(|| format!("there is no precinct `{id}`"))?;
         Ok(core::mem::replace(&mut unit.name, name.into()))
     }
@@ -220,7 +222,7 @@ impl Roster {
             county.district = district.cloned();
             county.name = name.unwrap_or_else(|| old.name.clone());
         }
-        if let Some(unit) = self.units.get_mut(id)
+        if let Some(unit) = Arc::make_mut(&mut self.units).get_mut(id)
             && let UnitKind::Precinct { county, .. } = &mut unit.kind
         {
             *county = section_id;
@@ -235,11 +237,17 @@ impl Roster {
         let Some(contest) = part.contest_heading() else {
             return self.clone();
         };
-        let units = self.units.iter();
-        let units =
-            units.filter(|(_, unit)| rules.of_unit(unit).contest_rules(contest.id).is_some());
-        let units: BTreeMap<_, _> = units.map(|(id, unit)| (id.clone(), unit.clone())).collect();
-        let used_counties: BTreeSet<&CountyId> = units.values().filter_map(Unit::section).collect();
+        let has_contest = |rules: &ElectionRules| rules.contest_rules(contest.id).is_some();
+        let units = if has_contest(rules) && rules.sheets().all(|(_, it)| has_contest(it)) {
+            Arc::clone(&self.units)
+        } else {
+            let units = self.units().filter(|it| has_contest(rules.of_unit(it)));
+            Arc::new(units.map(|it| (it.id.clone(), it.clone())).collect())
+        };
+        let mut used_counties: Vec<&CountyId> = units.values().filter_map(Unit::section).collect();
+        // Ids begin with the county, so this leaves few to sort.
+        used_counties.dedup();
+        let used_counties = BTreeSet::from_iter(used_counties);
         let mut sections = self.sections.clone();
         let mut counties = self.counties.clone();
         sections.retain(|id, _| used_counties.contains(id));
@@ -257,14 +265,14 @@ impl Roster {
     #[must_use]
     pub fn without_test_line(&self) -> Self {
         let mut roster = self.clone();
-        roster.units.retain(|_, unit| !self.is_test_line(unit));
+        Arc::make_mut(&mut roster.units).retain(|_, unit| !self.is_test_line(unit));
         roster.sections.retain(|_, it| !self.is_test_county(it));
         roster.counties.retain(|_, it| !self.is_test_county(it));
         roster
     }
 
     /// The units, ascending by id.
-    pub fn units(&self) -> impl Iterator<Item = &Unit> {
+    pub fn units(&self) -> impl Iterator<Item = &Unit> + Clone {
         self.units.values()
     }
 

@@ -7,6 +7,7 @@
 use alloc::collections::{BTreeMap, BTreeSet};
 use alloc::format;
 use alloc::string::{String, ToString};
+use alloc::sync::Arc;
 use alloc::vec::Vec;
 use core::cmp::Ordering;
 
@@ -22,8 +23,8 @@ use crate::tie::{Chance, MAX_TIES, Tie, TieKind};
 /// number, or an optional number if a second reader may have been unable to read it.
 #[derive(Debug, Clone, PartialEq, Eq)]
 pub struct Worksheet<N = u64> {
-    // INVARIANT: ascending by cell, each once.
-    cells: Vec<(Cell, N)>,
+    // INVARIANT: ascending by cell, each once. Clones share them, because a sheet of twenty contests has kilobytes.
+    cells: Arc<[(Cell, N)]>,
     /// Games of chance, in the order they were settled, one for each prize (R7a).
     pub ties: Vec<Tie>,
 }
@@ -71,13 +72,19 @@ impl<N> Worksheet<N> {
             let unique: BTreeMap<_, _> = cells.into_iter().collect();
             cells = unique.into_iter().collect();
         }
-        Self { cells, ties }
+        Self {
+            cells: cells.into(),
+            ties,
+        }
     }
 
     /// The same sheet with these cells added or replaced.
     #[must_use]
-    pub fn with(self, cells: impl IntoIterator<Item = (Cell, N)>) -> Self {
-        Self::new(self.cells.into_iter().chain(cells), self.ties)
+    pub fn with(self, cells: impl IntoIterator<Item = (Cell, N)>) -> Self
+    where
+        N: Clone,
+    {
+        Self::new(self.cells.iter().cloned().chain(cells), self.ties)
     }
 
     /// The cells, ascending by column and group.
@@ -132,7 +139,7 @@ impl<N> Worksheet<N> {
     #[must_use]
     pub fn with_missing_groups(self, rules: &SheetRules) -> Self
     where
-        N: Default,
+        N: Clone + Default,
     {
         let missing = self.missing_groups(rules);
         if missing.is_empty() {

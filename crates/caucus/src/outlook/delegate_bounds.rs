@@ -11,19 +11,18 @@ use super::open_questions::OpenUnit;
 use crate::id::{DistrictId, GroupId};
 use crate::national_delegates::{Apportionment, OpenSeats, Votes};
 use crate::quantity::Delegates;
-use crate::results::Results;
 use crate::roster::Roster;
 use crate::rules::{ContestRules, DelegateRounding, DelegateRule};
+use crate::ruling::Part;
 use crate::sde::Score;
 
 pub(super) fn can_change(
     (rules, roster): (&ContestRules, &Roster),
-    results: &Results,
+    apportionment: Option<&Apportionment>,
     open: &[&OpenUnit<'_>],
 ) -> bool {
     let open: Vec<_> = open.iter().filter(|it| it.can_affect_outcome()).collect();
-    let Some(mut fixed_votes) = Apportionment::new(rules, results).filter(|_| !open.is_empty())
-    else {
+    let Some(mut fixed_votes) = apportionment.filter(|_| !open.is_empty()).cloned() else {
         return false;
     };
     // A satellite changes the worth of its whole pool.
@@ -66,13 +65,15 @@ pub(super) fn can_change(
     if winners.iter().any(Option::is_some) {
         return winners.len() > 1;
     }
-    let mut districts = rule.districts.iter();
-    districts.any(|(id, seats)| match fixed_votes.districts.get(id) {
-        Some(votes) => outcomes_differ(rule, &cases_in(Some(id), votes), *seats),
-        None => outcomes_differ(rule, &statewide, *seats),
-    }) || [rule.at_large, rule.party_leaders]
-        .into_iter()
-        .any(|seats| outcomes_differ(rule, &statewide, seats))
+    rule.parts().into_iter().any(|(part, seats)| {
+        let own_votes = match &part {
+            Part::District(id) => fixed_votes.districts.get_key_value(id),
+            Part::Seats | Part::AtLarge | Part::PartyLeaders => None,
+        };
+        let own_cases = own_votes.map(|(id, votes)| cases_in(Some(id), votes));
+        let cases = own_cases.as_ref().unwrap_or(&statewide);
+        outcomes_differ(rule, cases, seats, fixed_votes.passed_over(&part))
+    })
 }
 
 // Each line can gain its entry in `gains`, and one line the `free_votes` too.
@@ -102,17 +103,20 @@ fn with_gain(mut votes: Votes, id: &GroupId, gain: &Score) -> Votes {
 }
 
 /// The allocations must have the same base, and if the order decides the rounding, the same order.
-fn outcomes_differ(rule: &DelegateRule, extreme_cases: &BTreeSet<Votes>, seats: Delegates) -> bool {
+fn outcomes_differ(
+    rule: &DelegateRule,
+    extreme_cases: &BTreeSet<Votes>,
+    seats: Delegates,
+    passed_over: &[GroupId],
+) -> bool {
     let outcomes = extreme_cases.iter().map(|votes| {
-        let allocation = rule.allocate(votes, seats);
-        let qualified_votes = rule.qualified_groups(votes);
-        let groups = || qualified_votes.iter().map(|(group, _)| *group);
-        let base: BTreeSet<&GroupId> = groups().filter(|_| rule.threshold.is_some()).collect();
+        let allocation = rule.allocate(votes, seats, passed_over);
+        let [mut order, leader] = rule.division_terms(votes);
+        let base = order.iter().filter(|_| rule.threshold.is_some());
+        let base: BTreeSet<GroupId> = base.cloned().collect();
         let is_ordered = rule.rounding == DelegateRounding::UpFromTop;
-        let order: Vec<&GroupId> = groups()
-            .filter(|it| is_ordered && allocation.by_group.contains_key(it))
-            .collect();
-        (allocation.open == OpenSeats::None).then_some((allocation.by_group, base, order))
+        order.retain(|it| is_ordered && allocation.by_group.contains_key(it));
+        (allocation.open == OpenSeats::None).then_some((allocation.by_group, base, order, leader))
     });
     let outcomes: BTreeSet<_> = outcomes.collect();
     extreme_cases.len() > 1

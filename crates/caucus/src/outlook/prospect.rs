@@ -1,6 +1,7 @@
 //! Whether the open questions can still change who has a seat, or whether a threshold is reached.
 
 use alloc::vec::Vec;
+use core::iter::empty;
 
 use super::open_questions::{ClaimsByUnit, OpenUnit};
 use super::{
@@ -11,6 +12,7 @@ use crate::ranking::{Line, Ranking};
 use crate::results::Results;
 use crate::roster::Roster;
 use crate::rules::ContestRules;
+use crate::ruling::PartyDecisions;
 use crate::scale::Scale;
 use crate::sde::Score;
 use crate::sum_row::TotalsError;
@@ -29,7 +31,8 @@ pub fn lead_and_delegates_can_change(
         .filter_map(|it| OpenUnit::new(rules, it, claims))
         .collect();
     let open = Vec::from_iter(&open);
-    let delegates_may_move = delegate_bounds::can_change((rules, roster), results, &open);
+    let apportionment = ranking.apportionment.as_ref();
+    let delegates_may_move = delegate_bounds::can_change((rules, roster), apportionment, &open);
     if rules.award().is_none() {
         let lead_may_move = vote_bounds::can_change(rules, ranking, &open);
         return Ok((lead_may_move, delegates_may_move));
@@ -43,21 +46,21 @@ pub fn lead_and_delegates_can_change(
 }
 
 impl OutlookInput<'_> {
-    pub(super) fn with_outcome(&self, mut outlook: Outlook) -> Outlook {
+    pub(super) fn with_outcome(&self, mut outlook: Outlook, decisions: &PartyDecisions) -> Outlook {
         let area = outlook.area.clone();
         let results = self.results;
         let open = self.open_units_in(&area);
+        let contest = (self.rules, self.roster);
         let ranking = match &area {
-            OutlookArea::Statewide => Ranking::of(self.rules, &results.statewide, &[]),
+            OutlookArea::Statewide => Ranking::of_contest(contest, results, decisions, empty()),
             OutlookArea::District(id) => {
                 let rows = results.districts.get(id).map(Vec::as_slice);
                 Ranking::of_county_or_district(self.rules, rows.unwrap_or_default(), &[])
             }
         };
-        let national = crate::allocate_national(self.rules, results)
-            .filter(|_| area == OutlookArea::Statewide);
-        let delegates_can_change = national.is_some()
-            && delegate_bounds::can_change((self.rules, self.roster), results, &open);
+        let national = ranking.delegates();
+        let delegates_can_change =
+            delegate_bounds::can_change(contest, ranking.apportionment.as_ref(), &open);
         let can_end_tie = !outlook.tied_leaders().is_empty() && self.can_overtake(&area, &ranking);
         if self.rules.award().is_some() {
             let is_open = |it: &super::Rival| {

@@ -8,10 +8,11 @@ use alloc::string::String;
 use alloc::vec::Vec;
 use core::fmt;
 
-use super::RequiredShare;
+use super::{Base, RequiredShare, Share};
 use crate::id::{DistrictId, GroupId};
 use crate::phrases::{count_with_noun, list_in_words, with_full_stops};
 use crate::quantity::Delegates;
+use crate::ruling::Part;
 
 /// The national delegates of a count, and the rule that divides them. Both shares are of the votes.
 #[derive(Debug, Clone, Default, PartialEq, Eq)]
@@ -23,6 +24,10 @@ pub struct DelegateRule {
     pub party_leaders: Delegates,
     /// The share of a part's votes that a candidate needs for any of its delegates.
     pub threshold: Option<RequiredShare>,
+    /// Whether half of the leader's votes are enough in a part where no candidate reaches the threshold.
+    pub lowers_threshold: bool,
+    /// Whether the other candidates share a withdrawn candidate's delegates at large and for party leaders.
+    pub passes_on_withdrawn: bool,
     /// The share of all votes that takes every delegate.
     pub takes_all_share: Option<RequiredShare>,
     /// How shares become whole delegates.
@@ -88,6 +93,39 @@ impl DistrictId {
 }
 
 impl DelegateRule {
+    /// The Democratic Party's rule, without its delegates. `docs/delegates.md` names the source of each clause.
+    pub fn democratic() -> Self {
+        Self {
+            threshold: Share::new(15, 100).and_then(|it| RequiredShare::new(true, it, Base::Votes)),
+            lowers_threshold: true,
+            passes_on_withdrawn: true,
+            ..Self::default()
+        }
+    }
+
+    /// Whether it has the clauses of [`Self::democratic`].
+    pub fn is_democratic(&self) -> bool {
+        let same_parts = Self {
+            districts: self.districts.clone(),
+            at_large: self.at_large,
+            party_leaders: self.party_leaders,
+            never_winning: self.never_winning.clone(),
+            ..Self::democratic()
+        };
+        *self == same_parts
+    }
+
+    /// The districts, the delegates at large and those for party leaders. The last two may have none.
+    pub fn parts(&self) -> Vec<(Part, Delegates)> {
+        let districts = self.districts.iter();
+        let districts = districts.map(|(id, seats)| (Part::District(id.clone()), *seats));
+        let others = [
+            (Part::AtLarge, self.at_large),
+            (Part::PartyLeaders, self.party_leaders),
+        ];
+        districts.chain(others).collect()
+    }
+
     pub fn total(&self) -> Delegates {
         let districts = self.districts.iter().map(|(_, seats)| *seats);
         Delegates::sum(districts.chain([self.at_large, self.party_leaders]))
@@ -149,10 +187,16 @@ impl DelegateRule {
         };
         let lacks_threshold =
             |share: Option<RequiredShare>| share.is_none() && self.rounding.is_proportional();
+        let name = "This is the Democratic Party's rule";
+        let lowered = "If no candidate has that share, half of the leader's votes are enough";
+        let passed_on = "A candidate who has withdrawn keeps only her delegates in districts, and the others share the rest";
         let sentences = [
+            self.is_democratic().then(|| name.into()),
             is_separate.then(|| "Each part is divided separately".into()),
             takes_all.map(|it| format!("A candidate with {it} of {owner} votes takes all")),
             Some(division),
+            self.lowers_threshold.then(|| lowered.into()),
+            self.passes_on_withdrawn.then(|| passed_on.into()),
             lacks_threshold(self.threshold).then(|| "There is no threshold".into()),
             lacks_threshold(self.takes_all_share).then(|| "No share of the votes takes all".into()),
         ];
@@ -175,6 +219,12 @@ impl fmt::Display for DelegateRule {
                 let bound = rule.bound_keyword();
                 writeln!(f, "delegates {word} {bound} {}", rule.share)?;
             }
+        }
+        if self.lowers_threshold {
+            writeln!(f, "delegates otherwise half-of-leader")?;
+        }
+        if self.passes_on_withdrawn {
+            writeln!(f, "delegates withdrawn passed-on")?;
         }
         writeln!(f, "delegates rounding {}", self.rounding)
     }

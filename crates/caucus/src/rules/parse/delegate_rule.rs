@@ -1,5 +1,6 @@
 //! Reading the lines that say how a count divides national delegates.
 
+use alloc::format;
 use alloc::vec::Vec;
 
 use super::{method, optional, parse_delegate_count, read_districts, required};
@@ -25,9 +26,17 @@ pub(super) fn read(lines: &mut Lines<'_>) -> Result<Option<DelegateRule>, LineEr
             .unwrap_or_default(),
         threshold: optional(lines, "delegates qualify", share_hint, parse_share)?,
         takes_all_share: optional(lines, "delegates all", share_hint, parse_share)?,
+        lowers_threshold: has_clause(lines, "delegates otherwise", "half-of-leader")?,
+        passes_on_withdrawn: has_clause(lines, "delegates withdrawn", "passed-on")?,
         rounding: required(lines, "delegates rounding", what, DelegateRounding::parse)?,
         never_winning: Vec::new(),
     }))
+}
+
+/// Reads an optional line that has only one form.
+fn has_clause(lines: &mut Lines<'_>, keyword: &str, word: &str) -> Result<bool, LineError> {
+    let parse = |text: &str| (text == word).then_some(());
+    Ok(optional(lines, keyword, &format!("`{word}`"), parse)?.is_some())
 }
 
 /// Why a count cannot have its delegates.
@@ -44,6 +53,8 @@ pub(super) fn why_invalid(part: &ContestRules) -> Option<&'static str> {
          candidate needs, give a `delegate threshold`"
     } else if !(1..=MAX_DELEGATES).contains(&delegate_rule.total().get()) {
         "a vote divides 1 to 10000 delegates"
+    } else if delegate_rule.lowers_threshold && delegate_rule.threshold.is_none() {
+        "only a rule with a threshold can lower it"
     } else if has_state && delegate_rule.districts.len() > 1 {
         "the state is one district or has several, but not both"
     } else if delegate_rule
