@@ -16,7 +16,7 @@ use crate::tables::{ApplyError, Fault, Tables};
 use crate::transaction::Transaction;
 use crate::{
     amend, attest, close, correction, dispute, keys, manifest, publish, recount, review, roster,
-    side_state, staleness, submit, trials,
+    ruling, side_state, staleness, submit, trials,
 };
 
 /// Applies a command to the state in `tables`.
@@ -113,6 +113,7 @@ pub(crate) fn dispatch<T: Tables>(
         Leaf::Vouchers(vouchers) => roster::add_vouchers(txn, act, vouchers),
         Leaf::Roster(change) => roster::apply_change(txn, act, change),
         Leaf::Amend(amend) => amend::record(txn, act, amend),
+        Leaf::Ruling(ruling) => ruling::record(txn, act, ruling),
         // Intake refuses signed totals.
         Leaf::Totals(_) => Err(Refusal::WrongRole.into()),
     }

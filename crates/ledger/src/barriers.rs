@@ -7,7 +7,8 @@
 //! a publication                    ends with a hold of any scope, also once that is lifted
 //! a certification                  ends with both, and with every leaf that can change what its first signer has read
 //! ```
-//! Nothing ends a hold or a revocation, because the emergency stops must always work.
+//! Nothing ends a hold or a revocation, because the emergency stops must always work. Nothing ends a ruling, because
+//! it repeats its question.
 
 use caucus::Standing;
 use receipt::Leaf;
@@ -43,6 +44,7 @@ pub(crate) fn newest_for<T: Tables>(tables: &T, act: &Leaf) -> Result<Option<Lea
         | Leaf::Dispute(_)
         | Leaf::Enrol(_)
         | Leaf::Vouchers(_)
+        | Leaf::Ruling(_)
         | Leaf::Totals(_) => Ok(None),
     }
 }
@@ -97,5 +99,6 @@ fn ends_certification(leaf: &Leaf) -> bool {
                 | Leaf::Recanvass(_)
                 | Leaf::Recount(_)
                 | Leaf::CellCorrection(_)
+                | Leaf::Ruling(_)
         )
 }

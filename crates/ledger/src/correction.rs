@@ -285,7 +285,7 @@ impl CorrectedCells {
     }
 
     /// A record's sheet, with the `current` figures in the cells in which it is overruled.
-    pub(crate) fn applied_to<N: From<u64>>(
+    pub(crate) fn applied_to<N: Clone + From<u64>>(
         &self,
         record: LeafIndex,
         sheet: Worksheet<N>,

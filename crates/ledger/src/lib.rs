@@ -81,6 +81,7 @@ mod review;
 mod roster;
 mod rows;
 mod rule_level;
+mod ruling;
 mod second_entry;
 mod sheet_hashes;
 mod side_state;
@@ -122,8 +123,8 @@ pub use totals::HeldUnitCounts;
 pub use value::{CachedValue, Value};
 pub use view::{
     AmendView, AttestStanding, AttestView, Certification, ComparedFinding, ContraryRecord,
-    Coverage, DisputeView, FindingState, GateView, HeadSource, LeafChange, ManifestVersion, Mark,
-    Marks, OpenUnit, OtherRecordView, PaperCheck, PaperState, ReadAccess, RecordKind, RecountView,
-    Recovery, ReleasedResults, RosterStatus, Scenario, ScopeException, UnitFinding, UnitSummary,
+    DisputeView, FindingState, GateView, HeadSource, LeafChange, ManifestVersion, Mark, Marks,
+    OpenUnit, OtherRecordView, PaperCheck, PaperState, ReadAccess, RecordKind, RecountView,
+    Recovery, RemovedUnit, RosterStatus, Scenario, ScopeException, UnitFinding, UnitSummary,
     UnitView, View, VoucherView, WorthInputs,
 };

@@ -4,7 +4,7 @@ use alloc::string::ToString as _;
 
 use caucus::{ColumnId, Refusal};
 use receipt::Leaf;
-use receipt::leaf::{Amend, CellCorrection, KeyPurpose, Role, RosterEdit, Vouchers};
+use receipt::leaf::{Amend, CellCorrection, KeyPurpose, PartyRuling, Role, RosterEdit, Vouchers};
 
 use crate::rows;
 use crate::rule_level::RuleLevel;
@@ -21,6 +21,8 @@ pub fn rule_level_refusal<T: Tables>(tables: &T, note: &[u8]) -> Result<Option<R
         RuleLevel::ADDED_VOUCHERS
     } else if CellCorrection::has_heading(note) {
         RuleLevel::CELL_CORRECTIONS
+    } else if PartyRuling::has_heading(note) {
+        RuleLevel::RULINGS
     } else {
         return Ok(None);
     };

@@ -88,6 +88,9 @@ impl RuleLevel {
     /// Reviewers change single cells with leaves of the kind `correction`.
     pub const CELL_CORRECTIONS: Self = Self(5);
 
+    /// The authority records the party's decisions with leaves of the kind `ruling`.
+    pub(crate) const RULINGS: Self = Self(5);
+
     /// A later record also overtakes a call without a code, an answer, and the refusal of a report.
     pub(crate) const MORE_ACTS_GO_STALE: Self = Self(5);
 

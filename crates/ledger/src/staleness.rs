@@ -240,6 +240,7 @@ fn decided_unit<T: Tables>(tables: &T, act: &Leaf) -> Result<Option<UnitId>, Fau
         | Leaf::Roster(_)
         | Leaf::Close(_)
         | Leaf::Totals(_)
+        | Leaf::Ruling(_)
         | Leaf::Amend(_) => false,
     };
     Ok(act.unit().filter(|_| decides).cloned())

@@ -6,6 +6,7 @@ use std::sync::Arc;
 use caucus::{Basis, ContestId, ElectionRules, FindingCode, UnitId, Worksheet};
 use ledger::{Memory, Outcome, RuleLevel, UnitView, View, apply};
 use receipt::leaf::{Figures, Leaf, Submission};
+use results::{ElectionResult, Summary, Visibility};
 use tlog::LeafIndex;
 
 use crate::common::CheckedNight;
@@ -91,11 +92,18 @@ impl ContestsStage {
         let header = self.election.header(&format!("{kind} {lines}"));
         let text = format!("precinct-tally/{kind}/v1\n{header}{lines}\nreason test\n");
         let signers = match kind {
-            "amend" => ["A1", "A2"],
+            "amend" | "ruling" => ["A1", "A2"],
             "roster" => ["registrar1", "registrar2"],
             _ => ["publisher1", "publisher2"],
         };
         self.send(&Leaf::parse_text(&text).unwrap(), &signers)
+    }
+
+    fn close(&mut self, reason: &str) {
+        let header = self.election.header(reason);
+        let text = format!("precinct-tally/close/v1\n{header}reason {reason}\n");
+        let leaf = Leaf::parse_text(&text).unwrap();
+        assert_eq!(self.send(&leaf, &["publisher1", "publisher2"]), "applied");
     }
 
     /// A report for `unit` with the cells that the unit `template_unit` had in the manifest.
@@ -203,12 +211,13 @@ fn released_results_of_each_contest_follow_the_gates_of_its_units() {
     assert_eq!(stage.act("hold", "scope unit P-2"), "applied");
     assert_eq!(stage.act("publish", "scope unit P-3"), "applied");
     let released = |contest| {
-        let released = stage.view(contest).released_results(Basis::Reported);
-        let released = released.unwrap().unwrap();
-        let rows = released.results.statewide.iter();
+        let view = stage.view(contest);
+        let released = view.released_results(Basis::Reported).unwrap().unwrap();
+        let rows = released.statewide.iter();
         let numbers: Vec<u64> = rows.flat_map(|row| row.numbers.clone()).collect();
-        let units: u64 = released.counties.values().map(|county| county.units).sum();
-        (released.unit_count, units, numbers)
+        let summary = Summary::read(&view, Visibility::Released).unwrap();
+        let progress = summary.unwrap().progress;
+        (progress.included_count(), progress.units, numbers)
     };
     assert_eq!(released("dues"), (1, 3, vec![11, 9, 20, 0]));
     assert_eq!(released("house12"), (1, 1, vec![20, 30, 57, 7]));
@@ -329,4 +338,94 @@ fn report_writes_as_much_with_100_contests_as_with_2() {
             .collect::<Vec<_>>()
     };
     assert_eq!(row_sizes(100), row_sizes(2));
+}
+
+const PRESIDENT: &str = "\
+contest president President
+delegates at-large 3
+delegates rounding largest-fraction
+group fir Fir
+group oak Oak
+";
+
+const SEAT_TIE: &str = "contest governor\npart seats\namong ash\namong elm";
+const DELEGATE_TIE: &str = "contest president\npart at-large\namong fir\namong oak";
+
+/// One precinct has reported a tie in both contests.
+fn tied_stage() -> ContestsStage {
+    let roster = "precinct-tally/roster/v1\ncounty C1 - - - Alder\nunit P-1 precinct C1 - One\n";
+    let mut stage = ContestsStage::of(&format!("{FORM}{PRESIDENT}"), roster);
+    assert_eq!(stage.report("P-1", [47, 21, 21, 5, 20, 20, 7]), "recorded");
+    assert_eq!(stage.act("publish", "scope all"), "applied");
+    stage
+}
+
+#[test]
+fn first_ruling_makes_a_certified_tie_final_and_a_second_changes_nothing() {
+    let mut stage = tied_stage();
+    stage.close("over");
+    let totals = stage.view("").newest_totals().unwrap().unwrap();
+    stage.close(totals.reason().as_str());
+    // Whether each contest is final, who is governor, and Oak's delegates.
+    let outcome = |stage: &ContestsStage| {
+        let result = ElectionResult::read(&stage.view(""), Visibility::Released);
+        let result = result.unwrap().unwrap();
+        let announcements: Vec<_> = result.announcements().collect();
+        let delegates = announcements[1].ranking.delegates().unwrap();
+        (
+            [announcements[0].is_final, announcements[1].is_final],
+            announcements[0].elected.concat(),
+            delegates.seats_of(&"oak".parse().unwrap()).get(),
+        )
+    };
+    for (tie, share, is_final, governor, delegates) in [
+        (DELEGATE_TIE, "oak 2", [false, false], "", 1),
+        (SEAT_TIE, "elm 1", [true, false], "elm", 1),
+        (DELEGATE_TIE, "oak 1", [true, true], "elm", 2),
+        (SEAT_TIE, "ash 1", [true, true], "elm", 2),
+        (DELEGATE_TIE, "fir 1", [true, true], "elm", 2),
+    ] {
+        assert_eq!(
+            stage.act("ruling", &format!("{tie}\ngive {share}")),
+            "applied"
+        );
+        assert_eq!(
+            outcome(&stage),
+            (is_final, governor.to_owned(), delegates),
+            "{share}"
+        );
+    }
+}
+
+#[test]
+fn ruling_needs_its_level_a_closed_night_the_authority_and_a_possible_question() {
+    let mut stage = tied_stage();
+    let valid = format!("{SEAT_TIE}\ngive elm 1");
+    assert_eq!(stage.act("ruling", &valid), "bad_amendment");
+    stage.close("over");
+    for lines in [
+        valid.replace("contest governor\n", ""),
+        valid.replace("governor", "mayor"),
+        valid.replace("give elm 1", "give elm 2"),
+        valid.replace("among ash\n", ""),
+        valid.replace("seats", "at-large"),
+        format!("{DELEGATE_TIE}\ngive elm 1"),
+    ] {
+        assert_eq!(stage.act("ruling", &lines), "bad_amendment", "{lines}");
+    }
+    let header = stage.election.header("ruling");
+    let text = format!("precinct-tally/ruling/v1\n{header}{valid}\nreason test\n");
+    let leaf = Leaf::parse_text(&text).unwrap();
+    assert!(!ledger::ReadAccess::Nothing.allows_leaf(&leaf));
+    assert_eq!(
+        stage.send(&leaf, &["publisher1", "publisher2"]),
+        "wrong_role"
+    );
+    assert_eq!(stage.send(&leaf, &["A1"]), "too_few_signers");
+    assert_eq!(stage.send(&leaf, &["A1", "A2"]), "applied");
+
+    let mut older = CheckedNight::of(&stage.election);
+    older.raise_level(RuleLevel::new(4));
+    let refusal = ledger::rule_level_refusal(&older.state, text.as_bytes()).unwrap();
+    assert_eq!(refusal, Some(caucus::Refusal::NeedsUpgrade { level: 5 }));
 }

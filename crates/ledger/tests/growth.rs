@@ -177,6 +177,7 @@ impl Night {
             LeafKind::Close => act("", PUBLISHERS),
             LeafKind::Vouchers => act(&format!("unit E\nvoucher {hash}\n"), REGISTRARS),
             LeafKind::CellCorrection => self.correct(),
+            LeafKind::Ruling => act("part seats\namong ash\namong elm\ngive ash 1\n", "A1 A2"),
         }
     }
 

@@ -39,6 +39,7 @@ fn act(election: &Election, kind: LeafKind, reason: &str) -> Option<Leaf> {
         LeafKind::Close => String::new(),
         LeafKind::Vouchers => format!("unit P-1\nvoucher {hash}\n"),
         LeafKind::Amend => "edit title Another\n".to_owned(),
+        LeafKind::Ruling => "part at-large\ngive Biden 1\n".to_owned(),
     };
     let header = election.header(&format!("{kind} {reason}"));
     let text = format!("precinct-tally/{kind}/v1\n{header}{lines}reason {reason}\n");

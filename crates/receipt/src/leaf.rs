@@ -14,6 +14,7 @@ pub(crate) mod manifest;
 mod report;
 mod review;
 mod roster;
+mod ruling;
 mod signers;
 mod totals;
 mod unknown;
@@ -38,6 +39,7 @@ pub use keys::{Earlier, Enrol, KeyPurpose, Revoke};
 pub use report::{Attest, NewCount, Submission};
 pub use review::{Answer, ClaimedCell, Decision, DecisionWord, Dispute, FindingName, Review, Void};
 pub use roster::{RosterChange, RosterEdit};
+pub use ruling::PartyRuling;
 pub use signers::Signers;
 pub use totals::{DerivedTotals, SdeText, TotalsRow};
 pub use unknown::UnknownKind;
@@ -85,6 +87,8 @@ caucus::words! {
         Amend "amend",
         /// Changes single cells of a unit's figures.
         CellCorrection "correction",
+        /// The party's decision on a tie or on open delegates.
+        Ruling "ruling",
     }
 }
 
@@ -128,6 +132,7 @@ pub enum Leaf {
     Totals(DerivedTotals),
     Amend(Amend),
     CellCorrection(Box<CellCorrection>),
+    Ruling(PartyRuling),
 }
 
 impl Leaf {
@@ -211,6 +216,7 @@ impl Leaf {
             Self::Revoke(leaf) => Some(&leaf.reason),
             Self::Roster(leaf) => Some(&leaf.reason),
             Self::Amend(leaf) => Some(&leaf.reason),
+            Self::Ruling(leaf) => Some(&leaf.reason),
             Self::CellCorrection(leaf) => Some(&leaf.reason),
             Self::Close(leaf) => Some(&leaf.reason),
             Self::Manifest(_) | Self::Submission(_) | Self::Attest(_) | Self::Totals(_) => None,
@@ -321,6 +327,7 @@ impl Leaf {
             | Self::Vouchers(_)
             | Self::Roster(_)
             | Self::Amend(_)
+            | Self::Ruling(_)
             | Self::Close(_)
             | Self::Totals(_) => None,
         }
@@ -397,6 +404,7 @@ signed_leaves! {
     Close = Close;
     Amend = Amend;
     CellCorrection = CellCorrection;
+    Ruling = PartyRuling;
 }
 
 fn read_header(kind: LeafKind, lines: &mut Lines<'_>) -> Result<Header, LineError> {

@@ -1,6 +1,6 @@
 //! National delegates of the release of 8 February 2020, as the party announced them (R11).
 
-use caucus::{Basis, OpenSeats, Results, Standing, allocate_national};
+use caucus::{Basis, OpenSeats, PartyDecisions, Results, Standing, allocate_national};
 use testkit::{Night, shared_data};
 
 #[test]
@@ -17,7 +17,8 @@ fn the_national_delegates_are_those_that_were_announced() {
         )
     });
     let results = Results::of(Basis::Reported, &night.rules, &night.roster, sheets).unwrap();
-    let delegates = allocate_national(night.rules.first_contest(), &results).unwrap();
+    let decisions = PartyDecisions::default();
+    let delegates = allocate_national(night.rules.first_contest(), &results, &decisions).unwrap();
     let announced = [
         ("buttigieg", 14),
         ("sanders", 12),

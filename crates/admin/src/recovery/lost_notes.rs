@@ -248,6 +248,7 @@ pub fn describe(leaf: &Leaf, roster: &Roster) -> String {
         Leaf::Close(_) if certifies(leaf) => "the certification",
         Leaf::Close(_) => "the close of the night",
         Leaf::Amend(_) => "an amendment",
+        Leaf::Ruling(_) => "a ruling of the party",
         Leaf::Manifest(_) | Leaf::Activate(_) => "a change of the manifest",
         Leaf::Totals(_) => "the totals",
     };

@@ -3,14 +3,13 @@
 //!
 //! Leaves, history, amendments, papers and the certification are about whole reports, and stay as they are.
 
-use alloc::collections::BTreeMap;
 use alloc::vec::Vec;
 
 use caucus::{Basis, Cell, ContestId, Roster, SheetRules, Unit};
 
 use super::findings::{FindingState, UnitFinding};
 use super::{UnitView, View};
-use crate::rows::{self, Area, UnitCounts};
+use crate::rows::{self, UnitCounts};
 use crate::tables::{Fault, Tables};
 
 impl<T: Tables> View<'_, T> {
@@ -75,18 +74,6 @@ impl<T: Tables> View<'_, T> {
             held: under_review_counts.fold(0, u64::saturating_add),
             disputed,
         })
-    }
-
-    pub(super) fn unit_counts_by_area(&self, roster: &Roster) -> Result<Vec<(Area, u64)>, Fault> {
-        if self.contest.is_none() {
-            return rows::AREA_UNIT_COUNTS.all(self.tables);
-        }
-        let mut areas = BTreeMap::new();
-        for unit in roster.units() {
-            let units: &mut u64 = areas.entry(Area::from_kind(&unit.kind)).or_default();
-            *units = units.saturating_add(1);
-        }
-        Ok(areas.into_iter().collect())
     }
 }
 

@@ -4,16 +4,13 @@ use alloc::collections::BTreeMap;
 use alloc::sync::Arc;
 use alloc::vec::Vec;
 
-use caucus::{
-    Basis, CountyId, ElectionRules, PoolId, Results, Roster, Scale, Sign, Totals, Unit, UnitId,
-    UnitKind,
-};
+use caucus::{Basis, ElectionRules, Results, Roster, Scale, Sign, Totals, Unit, UnitId, UnitKind};
 use receipt::leaf::Scope;
 use tlog::LeafIndex;
 
 use super::View;
 use crate::assess::sums::CountedHead;
-use crate::rows::{self, Area, GateRow, Release};
+use crate::rows::{self, GateRow, Release};
 use crate::tables::{Fault, Table, Tables, corrupt};
 use crate::{publish_gates, totals};
 
@@ -24,40 +21,6 @@ pub struct GateView {
     /// Its leaf. `None` before the first publish or hold.
     pub leaf: Option<LeafIndex>,
 }
-
-/// How many units of an area have reported, and how many may be shown.
-#[derive(Debug, Clone, Copy, PartialEq, Eq, Default)]
-pub struct Coverage {
-    /// Units on the roster in force.
-    pub units: u64,
-    /// Units with a head.
-    pub reported: u64,
-    pub verified: u64,
-    /// Units with a head that may be shown.
-    pub released: u64,
-}
-
-/// The results that may be shown on one basis.
-#[derive(Debug, Clone, PartialEq)]
-pub struct ReleasedResults {
-    /// The figures of released units alone, [without the test line](Results::for_readers).
-    pub results: Results,
-    /// How many units these are. On the verified basis only verified units count.
-    pub unit_count: u64,
-    pub counties: BTreeMap<CountyId, Coverage>,
-    pub pools: BTreeMap<PoolId, Coverage>,
-}
-
-impl Coverage {
-    pub const fn add(&mut self, other: Self) {
-        self.units = self.units.saturating_add(other.units);
-        self.reported = self.reported.saturating_add(other.reported);
-        self.verified = self.verified.saturating_add(other.verified);
-        self.released = self.released.saturating_add(other.released);
-    }
-}
-
-type AreaCoverage = (BTreeMap<CountyId, Coverage>, BTreeMap<PoolId, Coverage>);
 
 impl<T: Tables> View<'_, T> {
     /// Whether the result pages may show a unit's figures. `None` if it is not on the roster in force.
@@ -84,90 +47,38 @@ impl<T: Tables> View<'_, T> {
         })
     }
 
-    /// The results of the released units on one basis. `None` before the first manifest.
+    /// The results of the released units on one basis, [without the test line](Results::for_readers). `None` before the first manifest.
     ///
     /// The gate of an area decides whether its sums are included. Then each unit whose own gate differs is added or
     /// subtracted. So adding up takes time for the areas and for the acts about single units, not for every unit. The
     /// worth of a satellite site depends on the attendance of its whole pool, released or not.
-    pub fn released_results(&self, basis: Basis) -> Result<Option<ReleasedResults>, Fault> {
-        Ok(self.released_results_on(&[basis])?.pop())
-    }
-
-    /// As [`View::released_results`], on several bases in their order. Empty before the first manifest. The roster is
-    /// read once for all of them, which is most of the work if few units have gates of their own.
-    pub fn released_results_on(&self, bases: &[Basis]) -> Result<Vec<ReleasedResults>, Fault> {
+    pub fn released_results(&self, basis: Basis) -> Result<Option<Results>, Fault> {
         let Some(inputs) = self.result_inputs()? else {
-            return Ok(Vec::new());
+            return Ok(None);
         };
-        let reported = self.released_totals(Basis::Reported, &inputs)?;
-        let (counties, pools) = self.coverage(&inputs.roster, &reported)?;
-        let sums = bases.iter().map(|basis| {
-            let basis_sums = match basis {
-                Basis::Reported => None,
-                Basis::Recomputed | Basis::Verified => Some(self.released_totals(*basis, &inputs)?),
-            };
-            let sums = basis_sums.as_ref().unwrap_or(&reported);
-            Ok(ReleasedResults {
-                results: self.results_of_released(*basis, sums, &inputs)?,
-                unit_count: sums.unit_count(),
-                counties: counties.clone(),
-                pools: pools.clone(),
-            })
-        });
-        sums.collect()
-    }
-
-    /// The results of these released sums. With contests the sums count only units, and each contest is added up.
-    fn results_of_released(
-        &self,
-        basis: Basis,
-        sums: &Totals,
-        inputs: &ResultInputs,
-    ) -> Result<Results, Fault> {
-        let roster = &inputs.roster;
-        let rules = &inputs.rules;
-        let scale = &inputs.scale;
-        if !rules.has_contests() {
-            let results = sums.results(basis, roster.sections(), rules, scale);
-            return Ok(results.map_err(|_| TOO_LARGE)?.for_readers(roster));
+        let ResultInputs {
+            roster,
+            rules,
+            scale,
+        } = &inputs;
+        if rules.has_contests() {
+            let mut contests = Vec::new();
+            for contest_rules in rules.contests_in_order() {
+                let results = self
+                    .of_contest_rules(contest_rules)
+                    .released_results(basis)?;
+                contests.extend(results.map(|it| (contest_rules, it)));
+            }
+            return Ok(Some(Results::of_parts(basis, contests)));
         }
-        let mut contests = Vec::new();
-        for contest_rules in rules.contests_in_order() {
-            let released = self
-                .of_contest_rules(contest_rules)
-                .released_results(basis)?;
-            contests.extend(released.map(|released| (contest_rules, released.results)));
-        }
-        Ok(Results::of_parts(basis, contests))
-    }
-
-    /// The coverage of each area. It counts units, whatever their figures are worth.
-    fn coverage(&self, roster: &Roster, released: &Totals) -> Result<AreaCoverage, Fault> {
-        let reported = self.totals(Basis::Reported)?;
-        let verified = self.totals(Basis::Verified)?;
-        let (mut counties, mut pools) = AreaCoverage::default();
-        for (area, units) in self.unit_counts_by_area(roster)? {
-            let count = |sums: &Totals| match &area {
-                Area::County(id) => sums.counties.get(id).map_or(0, |sum| sum.unit_count),
-                Area::Pool(id) => sums.pools.get(id).map_or(0, |sum| sum.unit_count),
-            };
-            let coverage = Coverage {
-                units,
-                reported: count(&reported),
-                verified: count(&verified),
-                released: count(released),
-            };
-            match area {
-                Area::County(id) => counties.insert(id, coverage),
-                Area::Pool(id) => pools.insert(id, coverage),
-            };
-        }
-        Ok((counties, pools))
+        let sums = self.released_totals(basis, &inputs)?;
+        let results = sums.results(basis, roster.sections(), rules, scale);
+        Ok(Some(results.map_err(|_| TOO_LARGE)?.for_readers(roster)))
     }
 
     fn result_inputs(&self) -> Result<Option<ResultInputs>, Fault> {
         let (Some(roster), Some(rules), Some(scale)) = (
-            self.shared_roster()?,
+            self.of_contest(None).shared_roster()?,
             self.shared_rules()?,
             self.worth_scale()?,
         ) else {

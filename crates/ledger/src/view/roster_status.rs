@@ -23,16 +23,24 @@ pub enum RosterStatus {
     },
 }
 
+/// A unit that has left the roster.
+#[derive(Debug, Clone, PartialEq, Eq)]
+pub struct RemovedUnit {
+    pub unit: Unit,
+    /// `None` if it was closed.
+    pub merged_into: Option<UnitId>,
+}
+
 impl<T: Tables> View<'_, T> {
-    /// The precincts of this view's contest that were closed and not merged, ascending by id.
-    pub fn closed_units(&self) -> Result<Vec<Unit>, Fault> {
-        let mut units = Vec::new();
-        for (_, row) in rows::REMOVED_UNITS.all(self.tables)? {
-            let unit = row.unit()?;
-            if row.merged_into.is_none() && self.includes_unit(&unit)? {
-                units.push(unit);
-            }
-        }
-        Ok(units)
+    /// The closed and merged units of the whole election, ascending by id.
+    pub fn removed_units(&self) -> Result<Vec<RemovedUnit>, Fault> {
+        let rows = rows::REMOVED_UNITS.all(self.tables)?.into_iter();
+        let units = rows.map(|(_, row)| {
+            Ok(RemovedUnit {
+                unit: row.unit()?,
+                merged_into: row.merged_into,
+            })
+        });
+        units.collect()
     }
 }

@@ -6,8 +6,8 @@ use alloc::sync::Arc;
 use alloc::vec::Vec;
 
 use caucus::{
-    Basis, ContestRules, Edit, ElectionRules, GroupId, Ranking, Roster, Scale, SheetRules, Sign,
-    Standing, Totals, Unit, UnitId, UnitKind, Winners, Worksheet,
+    Basis, ContestRules, Edit, ElectionRules, GroupId, PartyDecisions, Ranking, Roster, Ruling,
+    Scale, SheetRules, Sign, Standing, Totals, Unit, UnitId, UnitKind, Winners, Worksheet,
 };
 use receipt::Leaf;
 use receipt::leaf::RosterEdit;
@@ -29,6 +29,8 @@ pub struct Scenario {
     scale: Scale,
     totals: Totals,
     withdrawn: Vec<(GroupId, LeafIndex)>,
+    /// All of them, also at an earlier leaf. A ruling completes an outcome, and does not correct it.
+    rulings: Vec<Ruling>,
     doubtful_sheets: BTreeMap<UnitId, (Unit, Worksheet)>,
 }
 
@@ -40,16 +42,19 @@ impl Scenario {
         let results = totals.results(Basis::Reported, roster.sections(), rules, &self.scale);
         let results = results.ok()?.for_readers(roster);
         let withdrawn = self.withdrawn.iter().map(|(id, _)| id);
-        let withdrawn: Vec<GroupId> = withdrawn
-            .filter_map(|id| rules.group_in_contest(id))
-            .collect();
+        let decisions = PartyDecisions {
+            withdrawn: withdrawn
+                .filter_map(|id| rules.group_in_contest(id))
+                .collect(),
+            rulings: self.rulings.clone(),
+        };
         let sdes = |(unit, sheet): &(Unit, Worksheet)| {
             caucus::unit_sdes(unit, sheet, totals, roster, rules)
         };
         let sdes: Vec<_> = self.doubtful_sheets.values().map(sdes).collect();
         let sheets = self.doubtful_sheets.values().zip(&sdes);
         let sheets = sheets.map(|((unit, sheet), sdes)| (unit, sdes, sheet));
-        let ranking = Ranking::of_contest((rules, roster), &results, &withdrawn, sheets);
+        let ranking = Ranking::of_contest((rules, roster), &results, &decisions, sheets);
         Some(ranking)
     }
 
@@ -154,6 +159,7 @@ impl<T: Tables> View<'_, T> {
         let mut scenario = Scenario {
             totals: totals.map_err(|_| MISSING_SHEET)?,
             withdrawn: self.withdrawals()?,
+            rulings: self.party_decisions()?.rulings,
             amendments: self.amendments()?,
             whole_rules,
             doubtful_sheets: BTreeMap::new(),

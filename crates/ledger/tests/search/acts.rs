@@ -60,6 +60,7 @@ pub(super) enum SearchAct {
     Certify,
     CertifyBackdated,
     Rename,
+    BreakTie,
 }
 
 /// An act with its signatures.
@@ -120,6 +121,7 @@ impl SearchAct {
             LeafKind::Vouchers => &[Self::VouchersForC],
             LeafKind::Close => &[Self::Close, Self::Certify, Self::CertifyBackdated],
             LeafKind::Amend => &[Self::Rename],
+            LeafKind::Ruling => &[Self::BreakTie],
             // The nodes derive them.
             LeafKind::Totals => &[],
         }
@@ -276,6 +278,10 @@ impl SearchAct {
                 return Some((format!("reason {}\n", totals.reason()), PUBLISHERS));
             }
             Self::Rename => (format!("edit group ash Ash {step_number}\n"), AUTHORITY),
+            Self::BreakTie => (
+                "part seats\namong ash\namong elm\ngive elm 1\n".into(),
+                AUTHORITY,
+            ),
         };
         let has_reason =
             ![LeafKind::Manifest, LeafKind::Submission, LeafKind::Attest].contains(&self.kind());

@@ -61,10 +61,11 @@ pub(super) struct PathHistory {
     was_confirmed: bool,
     /// Whether two people have signed A's figures or a decision about them.
     has_two_signers: bool,
-    /// The steps that have sent the newest hold, certification, stolen key, and record of A.
+    /// The steps that have sent the newest hold, certification, stolen key, ruling, and record of A.
     hold_step: Option<usize>,
     certification_step: Option<usize>,
     revocation_step: Option<usize>,
+    ruling_step: Option<usize>,
     record_of_a_step: Option<usize>,
     /// The first step after which A's secretary could read a report under an embargo.
     first_read_step: Option<usize>,
@@ -94,7 +95,7 @@ impl PathHistory {
             let predates_certification = (DECISIONS.contains(&kind) || certifies)
                 && followed_signing(self.certification_step);
             let has_unseen_change = || {
-                followed_signing(self.revocation_step)
+                followed_signing(self.revocation_step.max(self.ruling_step))
                     || review_and_paper(step.at_signing) != review_and_paper(step.before)
             };
             checks.extend([
@@ -156,6 +157,8 @@ impl PathHistory {
             self.hold_step = Some(*step_index);
         } else if *kind == LeafKind::Revoke {
             self.revocation_step = Some(*step_index);
+        } else if *kind == LeafKind::Ruling {
+            self.ruling_step = Some(*step_index);
         } else if [SearchAct::Certify, SearchAct::CertifyBackdated].contains(act) {
             self.certification_step = Some(*step_index);
             self.certified = Some(certified_facts(step.at_signing));
@@ -294,7 +297,7 @@ fn sums_are_of_precincts(state: &UncheckedState) -> bool {
     let shown_units = ["A", "B"].into_iter().filter(is_shown);
     let expected: u64 = shown_units.filter_map(|unit| ash_votes(state, unit)).sum();
     let published = state.view().released_results(Basis::Reported).unwrap();
-    published.unwrap().results.statewide[0].numbers[0] == expected
+    published.unwrap().statewide[0].numbers[0] == expected
 }
 
 /// Whether A's secretary can read her precinct under an embargo after a step.

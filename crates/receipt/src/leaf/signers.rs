@@ -66,7 +66,7 @@ impl Leaf {
     pub fn signers(&self) -> Signers {
         let keys = |role, count| Signers::Role { role, count };
         match self {
-            Self::Manifest(_) | Self::Amend(_) => Signers::Authority,
+            Self::Manifest(_) | Self::Amend(_) | Self::Ruling(_) => Signers::Authority,
             Self::Activate(_) => keys(Role::Admin, 2),
             Self::Submission(report) => match report.channel {
                 None => Signers::Chair,

@@ -27,6 +27,7 @@ fn act_name(leaf: &Leaf) -> &'static str {
         Leaf::Activate(_) => "activate a version of the manifest, such as one that replaces a node",
         Leaf::Manifest(_) => "sign a manifest",
         Leaf::Amend(_) => "correct a name, add a candidate",
+        Leaf::Ruling(_) => "record the party's ruling on a tie or an open delegate",
         Leaf::Dispute(_) => "dispute",
         Leaf::CellCorrection(_) => "correct single figures",
         Leaf::Recanvass(_) => "recanvass",

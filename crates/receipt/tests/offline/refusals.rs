@@ -384,6 +384,25 @@ fn keys() {
 }
 
 #[test]
+fn ruling_refuses_other_parts_numbers_and_orders() {
+    assert_refused(
+        LeafKind::Ruling,
+        &[
+            ("\ncontest president", "\ncontest President"),
+            ("\npart seats", "\npart district"),
+            ("\npart seats\n", "\n"),
+            ("\namong Biden", "\namong Zed"),
+            ("\namong Biden", "\namong Biden\namong Biden"),
+            ("\ngive Biden 1", "\ngive Biden 0"),
+            ("\ngive Biden 1", "\ngive Biden 01"),
+            ("\ngive Biden 1", "\ngive Biden 10001"),
+            ("\ngive Biden 1", "\ngive Biden 1\ngive Biden 2"),
+            ("\ngive Biden 1\n", "\n"),
+        ],
+    );
+}
+
+#[test]
 fn roster_changes_and_totals() {
     assert_refused(
         LeafKind::Roster,

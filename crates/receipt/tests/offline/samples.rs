@@ -3,14 +3,14 @@
 use std::sync::LazyLock;
 
 use caucus::{
-    Cell, Chance, ColumnId, CountyId, Delegates, Edit, EditSubject, Slot, Tie, TieKind, Unit,
-    Worksheet,
+    Cell, Chance, ColumnId, ContestId, CountyId, Delegates, Edit, EditSubject, Part, Ruling, Slot,
+    Tie, TieKind, Unit, Worksheet,
 };
 use receipt::leaf::{
     Activate, Amend, Answer, Attest, AttestedFigures, Channel, ClaimedCell, Close, Decision,
     DerivedTotals, Dispute, Earlier, Enrol, Evidence, Figures, FindingName, Gate, KeyPurpose,
-    KeyReference, Leaf, MediaType, NewCount, Review, Revoke, Role, RosterChange, RosterEdit, Scope,
-    SdeText, StatedReason, Submission, TotalsRow, Void, Vouchers, YesNo,
+    KeyReference, Leaf, MediaType, NewCount, PartyRuling, Review, Revoke, Role, RosterChange,
+    RosterEdit, Scope, SdeText, StatedReason, Submission, TotalsRow, Void, Vouchers, YesNo,
 };
 use receipt::{Header, VoucherCode};
 use tlog::{LeafHash, LeafIndex, sha256};
@@ -255,7 +255,26 @@ fn administration() -> Vec<Leaf> {
             ],
             reason: reason(),
         }),
+        ruling(None, Part::Seats),
+        ruling(
+            ContestId::parse("president"),
+            Part::parse("district 3").unwrap(),
+        ),
     ]
+}
+
+fn ruling(contest: Option<ContestId>, part: Part) -> Leaf {
+    let [winner, _] = groups();
+    Leaf::Ruling(PartyRuling {
+        header: sample_header(),
+        contest,
+        ruling: Ruling {
+            part,
+            among: groups().into(),
+            shares: [(winner, 1)].into(),
+        },
+        reason: reason(),
+    })
 }
 
 fn keys() -> Vec<Leaf> {

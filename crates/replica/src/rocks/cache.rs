@@ -131,6 +131,13 @@ impl TableCache {
         Ok(())
     }
 
+    /// 0 unless the table is cached by key.
+    pub(super) fn row_count(&self, table: Table) -> usize {
+        let tables = self.tables.read();
+        let rows = tables.get(&table).and_then(|it| it.by_key.as_ref());
+        rows.map_or(0, HashMap::len)
+    }
+
     pub(super) fn indexed_keys(&self, group: &KeyGroup) -> Option<BTreeSet<Vec<u8>>> {
         Some(self.key_index.read().as_ref()?.find(group))
     }

@@ -188,7 +188,12 @@ impl Tables for RocksState {
     }
 
     fn remember(&self, hash: &Hash, decoded: &CachedValue) {
-        self.decoded.lock().put(*hash, Arc::clone(decoded));
+        let capacity = NonZeroUsize::new(self.cache.row_count(Table::Unit).saturating_mul(2));
+        let mut cache = self.decoded.lock();
+        if let Some(capacity) = capacity.filter(|it| *it > cache.cap()) {
+            cache.resize(capacity);
+        }
+        cache.put(*hash, Arc::clone(decoded));
     }
 }
 
@@ -280,10 +285,6 @@ impl Tables for TablesSnapshot<'_> {
 
     fn keep_roster(&self, new_roster: &Arc<Roster>) {
         let RocksState { cache, roster, .. } = self.state;
-        if let Some(capacity) = NonZeroUsize::new(new_roster.unit_count().saturating_mul(2)) {
-            let capacity = capacity.max(DECODED_CAPACITY);
-            self.state.decoded.lock().resize(capacity);
-        }
         if let Ok(last_change) = cache.last_change(self.commits, Table::OF_ROSTER) {
             roster.put(last_change, Arc::clone(new_roster));
         }

@@ -13,7 +13,7 @@ use std::io;
 use std::path::Path;
 
 use assets::pages::{PageFiles, security_policy};
-use caucus::Unit;
+use caucus::{ContestId, Unit};
 use files::whole::{self, Access, Unfinished};
 use ledger::{Fault, Tables, View, WorthInputs};
 use rayon::iter::{IntoParallelRefIterator as _, ParallelIterator as _};
@@ -23,7 +23,8 @@ use results::page::{
     Colours, Contests, CorrectionLog, Counties, DisputeLog, Precinct, Precincts, Totals,
 };
 use results::{
-    Download, DownloadFault, Format, Issuer, Moment, Publication, PublicationInfo, Visibility,
+    Download, DownloadFault, ElectionResult, Format, Issuer, Moment, Publication, PublicationInfo,
+    Visibility,
 };
 use serde::Serialize;
 use tlog::LeafIndex;
@@ -136,24 +137,29 @@ fn write_overviews(
         corrections: corrections(view)?,
         disputes: DisputeLog::read(view)?,
     };
-    if view.shared_rules()?.is_some_and(|it| it.has_contests()) {
-        documents.write_json("contests", &Contests::read(view, &history.colours)?)?;
+    let Some(result) = ElectionResult::read(view, Visibility::Released)? else {
+        return Ok(());
+    };
+    if result.rules.has_contests() {
+        documents.write_json("contests", &Contests::new(&result, &history.colours))?;
     }
-    let contests = view.contest_views()?;
+    let contests: Vec<_> = result.contests().map(|it| it.id()).collect();
     let write_whole_election = || {
-        write_lists(documents, "", view, &history)?;
+        write_lists(documents, "", (view, &result), &history)?;
         write_codes(documents, state)
     };
-    let first_contest = contests.first().and_then(View::contest);
-    let write_contest = |contest_view: &View<'_, State<'_>>| {
-        let contest = contest_view.contest();
+    let write_contest = |contest: &Option<ContestId>| {
+        let view = &view.of_contest(*contest);
+        let Some(result) = &result.of_contest(*contest) else {
+            return Ok(());
+        };
         let prefix = contest.map_or_default(|id| format!("contest/{id}/"));
         if contest.is_some() {
-            write_lists(documents, &prefix, contest_view, &history)?;
+            write_lists(documents, &prefix, (view, result), &history)?;
         }
         // As on a node, a table without the name of a contest is that of the first.
-        let is_default = contest.is_some() && contest == first_contest;
-        write_tables(documents, &prefix, is_default, contest_view, as_of)
+        let is_default = contest.is_some() && Some(contest) == contests.first();
+        write_tables(documents, &prefix, is_default, (view, result), as_of)
     };
     let (whole_election, parts) = rayon::join(write_whole_election, || {
         contests.par_iter().try_for_each(write_contest)
@@ -165,7 +171,9 @@ fn write_precincts(documents: &Documents<'_>, view: &View<'_, State<'_>>) -> Res
     let Some(worth) = WorthInputs::read(view)? else {
         return Ok(());
     };
-    let units: Vec<&Unit> = worth.roster.units().collect();
+    let removed_units = view.removed_units()?;
+    let mut units: Vec<&Unit> = worth.roster.units().collect();
+    units.extend(removed_units.iter().map(|it| &it.unit));
     units.par_iter().try_for_each(|unit| {
         let precinct = Precinct::read_with_worth(view, &worth, &unit.id)?;
         Ok(documents.write_json(&format!("precinct/{}", unit.id), &precinct)?)
@@ -202,17 +210,15 @@ struct History {
 fn write_lists<T: Tables>(
     documents: &Documents<'_>,
     prefix: &str,
-    view: &View<'_, T>,
+    (view, result): (&View<'_, T>, &ElectionResult),
     history: &History,
 ) -> Result<(), PageError> {
     let path_of = |name: &str| format!("{prefix}{name}");
-    let mut totals = Totals::read(view, &history.colours)?;
-    if let Some(totals) = &mut totals {
-        totals.paper = history.paper;
-    }
+    let mut totals = Totals::new(result, &history.colours);
+    totals.paper = history.paper;
     documents.write_json(&path_of("totals"), &totals)?;
-    documents.write_json(&path_of("counties"), &Counties::read(view)?)?;
-    documents.write_json(&path_of("precincts"), &Precincts::read(view)?)?;
+    documents.write_json(&path_of("counties"), &Counties::new(result))?;
+    documents.write_json(&path_of("precincts"), &Precincts::read(view, result)?)?;
     let corrections = history.corrections.newest(view, usize::MAX)?;
     documents.write_json(&path_of("corrections"), &corrections)?;
     let disputes = history.disputes.list(view, Visibility::Released)?;
@@ -224,12 +230,11 @@ fn write_tables<T: Tables>(
     documents: &Documents<'_>,
     prefix: &str,
     is_default: bool,
-    view: &View<'_, T>,
+    (view, result): (&View<'_, T>, &ElectionResult),
     as_of: u64,
 ) -> Result<(), PageError> {
-    let publication =
-        Moment::from_unix(as_of).map(|at| Publication::of(view, publication_info(at)));
-    if let Some(publication) = publication.transpose()?.flatten() {
+    if let Some(time) = Moment::from_unix(as_of) {
+        let publication = Publication::new(result, result.read_rows(view)?, publication_info(time));
         for table in [Download::Press, Download::Data(Format::CsvWide)] {
             let name = format!("{}.csv", table.as_str());
             let bytes = table.write_checked(&publication)?;

@@ -128,28 +128,33 @@ pub fn verify_and_read<R>(
     verify_with(folder, bundle, election, History::Kept, read)
 }
 
-/// As [`verify_and_read`]. `read` also gets the state after the latest certification, if the log continues after that.
+/// As [`verify_and_read`]. `read` also gets the states after the latest certification and after its last ruling, if the
+/// log continues after them.
 pub fn verify_with_certified<R>(
     folder: &Folder,
     bundle: &Bundle,
     election: &Election,
-    read: impl FnOnce(&State<'_>, Option<&State<'_>>) -> R,
+    read: impl FnOnce(&State<'_>, &[State<'_>]) -> R,
 ) -> Result<R, VerifyError> {
     let (tree, _) = cosigned_tree(folder, bundle, election)?;
-    let mut certified = None;
+    let mut certified = Vec::new();
     let latest = replay(folder, bundle, election, &tree, History::Kept, |state| {
         let view = View::new(state);
         let size = view.tree_size()?;
+        let [before_last, last] = [2, 1].map(|it| LeafIndex::new(size.get().saturating_sub(it)));
         // The totals follow the close that derives them.
-        if view.is_certification(LeafIndex::new(size.get().saturating_sub(2)))? {
-            certified = (size < tree.size()).then(|| state.clone());
+        if view.is_certification(before_last)? {
+            certified.clear();
+        } else if !certified.is_empty() && view.is_ruling(last)? {
+            certified.truncate(1);
+        } else {
+            return Ok(());
         }
+        certified.extend((size < tree.size()).then(|| state.clone()));
         Ok(())
     })?;
-    if let Some(state) = &mut certified {
-        state.finish_replay();
-    }
-    Ok(read(&latest, certified.as_ref()))
+    certified.iter_mut().for_each(State::finish_replay);
+    Ok(read(&latest, &certified))
 }
 
 fn verify_with<R>(
