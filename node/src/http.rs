@@ -37,6 +37,7 @@ use self::results::ResultsCache;
 use self::results_page::PageCache;
 use crate::Core;
 use crate::figures::export_cache::ExportCache;
+use crate::figures::result_cache::ResultCache;
 use crate::figures::timeline::TimelineReader;
 use crate::front::is_grpc;
 use crate::front::policy::{CallPolicy, PAGE, PROBE, RoutePolicies};
@@ -51,6 +52,7 @@ const OPENAPI: &str = include_str!("../../client/web/openapi.json");
 /// What the handlers of the API keep between calls.
 #[derive(Debug, Default)]
 pub(crate) struct ApiState {
+    pub(crate) result: ResultCache,
     pub(crate) exports: ExportCache,
     pub(crate) timeline: TimelineReader,
     pub(crate) desk_cache: DeskCache,

@@ -5,9 +5,9 @@ use caucus::{ContestId, GroupId, Line, Ranking, Seat};
 use ledger::{Fault, Tables, View};
 use serde::Serialize;
 
-use crate::night::Visibility;
+use crate::contest_result::ContestResult;
 use crate::open_precincts::OpenPrecincts;
-use crate::summary::{OfficialStatus, Summary};
+use crate::summary::OfficialStatus;
 
 /// The outcome of one contest, in words and as data.
 #[derive(Debug, Clone, PartialEq, Eq, Serialize)]
@@ -48,6 +48,19 @@ pub struct Announcement {
     pub ranking: Ranking,
 }
 
+/// What certified figures mean for one line. `Display` gives the words that people read.
+#[derive(Debug, Clone, Copy, PartialEq, Eq, derive_more::Display)]
+pub enum LineOutcome {
+    Elected,
+    Passed,
+    Failed,
+    Tied,
+    #[display("Too few")]
+    TooFew,
+    #[display("Not settled")]
+    NotSettled,
+}
+
 /// One sentence, with the parts from which pages translate it.
 #[derive(Debug, Clone, PartialEq, Eq, Serialize)]
 #[cfg_attr(test, derive(schemars::JsonSchema), schemars(rename = "PageSentence"))]
@@ -65,7 +78,7 @@ pub(crate) struct Sentence {
     #[serde(skip_serializing_if = "Vec::is_empty")]
     further: Vec<String>,
     /// In English, without the last full stop.
-    text: String,
+    pub(crate) text: String,
 }
 
 impl From<caucus::Sentence> for Sentence {
@@ -95,20 +108,21 @@ struct Wording {
 }
 
 impl Announcement {
-    /// Reads it from the view of the summary's contest. `None` where the summary has no ranking.
-    pub fn read<T: Tables>(view: &View<'_, T>, summary: &Summary) -> Result<Option<Self>, Fault> {
-        let Some(ranking) = summary.ranking() else {
-            return Ok(None);
-        };
-        let wording = Wording::read(view, summary, &ranking)?;
-        let mut open_precincts = OpenPrecincts::read_partially(view, summary)?;
+    /// `view` shows this contest alone.
+    pub(crate) fn read<T: Tables>(
+        view: &View<'_, T>,
+        contest: &ContestResult,
+        ranking: Ranking,
+    ) -> Result<Self, Fault> {
+        let wording = Wording::read(view, contest, &ranking)?;
+        let mut open_precincts = OpenPrecincts::read_partially(view, contest)?;
         let (lead_can_change, delegates_can_change) =
-            open_precincts.can_change(view, summary, &ranking)?;
+            open_precincts.can_change(view, contest, &ranking)?;
         let counts = open_precincts.counts_by_reason();
         let can_change = lead_can_change || delegates_can_change;
         let outlook = match (can_change, wording.names_winners) {
             _ if wording.hides_outcome
-                || summary.progress().included_count() == 0 && !wording.names_winners =>
+                || contest.progress.included_count() == 0 && !wording.names_winners =>
             {
                 None
             }
@@ -134,13 +148,13 @@ impl Announcement {
         let not_final = [
             (wording.stage == "counting", "not_certified"),
             (wording.stage == "corrected", "corrected"),
-            (winners.is_in_doubt, "in_doubt"),
+            (wording.names_winners && ranking.is_in_doubt(), "in_doubt"),
             (is_left_to_party, "party_decides"),
             (can_change, "can_change"),
         ];
         let not_final = not_final.into_iter().filter(|(applies, _)| *applies);
         let not_final: Vec<&str> = not_final.map(|(_, reason)| reason).collect();
-        Ok(Some(Self {
+        Ok(Self {
             stage: wording.stage,
             elected: elected_lines().map(|it| it.group.to_string()).collect(),
             elected_names: elected_lines().map(|it| it.name.clone()).collect(),
@@ -152,38 +166,25 @@ impl Announcement {
             sentences: with_names(wording.sentences, wording.certified_names),
             correction: wording.correction.into_iter().map(Into::into).collect(),
             outlook: outlook.map(Into::into),
-            contest: summary.rules().contest_heading().map(|it| it.id),
+            contest: contest.id(),
             ranking,
-        }))
+        })
     }
 
-    /// What the certified figures mean for a line, such as `Elected`. Empty if they mean nothing special.
-    pub fn outcome_label(&self, line: &Line) -> &'static str {
+    /// What the certified figures mean for a line. `None` if they mean nothing special.
+    pub fn line_outcome(&self, line: &Line) -> Option<LineOutcome> {
         let is_in_favour = self.ranking.yes_line() == Some(line);
-        match (self.passed.filter(|_| is_in_favour), line.seat) {
-            _ if !self.is_certified => "",
-            (Some(true), _) => "Passed",
-            (Some(false), _) => "Failed",
-            _ if !self.ranking.elects_winners() => "",
-            _ if self.elected.iter().any(|it| it == line.group.as_str()) => "Elected",
-            (_, Seat::Tied) => "Tied",
-            (_, Seat::BelowThreshold) => "Too few",
-            (_, Seat::Winning) => "Not settled",
-            _ => "",
-        }
-    }
-
-    /// One for each contest of the view that has a ranking, in the order of the paper.
-    pub fn of_contests<T: Tables>(
-        view: &View<'_, T>,
-        visibility: Visibility,
-    ) -> Result<Vec<Self>, Fault> {
-        let summaries = Summary::of_contests(view, visibility)?.into_iter();
-        let announcements = summaries.map(|it| {
-            let contest = it.rules().contest_heading().map(|it| it.id);
-            Self::read(&view.of_contest(contest), &it)
-        });
-        announcements.filter_map(Result::transpose).collect()
+        Some(match (self.passed.filter(|_| is_in_favour), line.seat) {
+            _ if !self.is_certified => return None,
+            (Some(true), _) => LineOutcome::Passed,
+            (Some(false), _) => LineOutcome::Failed,
+            _ if !self.ranking.elects_winners() => return None,
+            _ if self.elected.iter().any(|it| it == line.group.as_str()) => LineOutcome::Elected,
+            (_, Seat::Tied) => LineOutcome::Tied,
+            (_, Seat::BelowThreshold) => LineOutcome::TooFew,
+            (_, Seat::Winning) => LineOutcome::NotSettled,
+            (_, Seat::Outranked | Seat::Ineligible) => return None,
+        })
     }
 
     /// The first sentence, without its full stop: `Ana Ruiz wins`, or `Passing so far`.
@@ -205,15 +206,9 @@ impl Announcement {
         join_sentences(self.correction.iter())
     }
 
-    /// The text without the sentence about open precincts, which it does not read.
-    pub(crate) fn text_without_outlook<T: Tables>(
-        view: &View<'_, T>,
-        summary: &Summary,
-        ranking: &Ranking,
-    ) -> Result<String, Fault> {
-        let wording = Wording::read(view, summary, ranking)?;
-        let sentences = wording.sentences.iter().chain(&wording.correction);
-        Ok(caucus::with_full_stops(sentences))
+    /// The text without the sentence about open precincts.
+    pub(crate) fn text_without_outlook(&self) -> String {
+        join_sentences(self.sentences.iter().chain(&self.correction))
     }
 
     fn all_sentences(&self) -> impl Iterator<Item = &Sentence> {
@@ -226,12 +221,13 @@ impl Wording {
     /// If a precinct is not shown, the certified outcome is not that of the shown figures, and stays hidden.
     fn read<T: Tables>(
         view: &View<'_, T>,
-        summary: &Summary,
+        contest: &ContestResult,
         ranking: &Ranking,
     ) -> Result<Self, Fault> {
         let mut wording = Self::default();
-        let certification = match summary.official_status() {
-            _ if summary.progress().unpublished > 0 && view.certification()?.is_some() => {
+        let state = &contest.state;
+        let certification = match contest.official {
+            _ if contest.progress.unpublished > 0 && state.certification.is_some() => {
                 wording.sentences = caucus::Sentence::outcome_withheld().into();
                 wording.stage = "counting";
                 wording.hides_outcome = true;
@@ -244,7 +240,7 @@ impl Wording {
                 wording.names_winners = true;
                 return Ok(wording);
             }
-            OfficialStatus::Corrected => view.certification()?,
+            OfficialStatus::Corrected => state.certification,
         };
         let certified_totals = certification.map_or(Ok(None), |it| view.certified_scenario(&it))?;
         let Some((certified_ranking, changed_units)) =
@@ -252,7 +248,7 @@ impl Wording {
         else {
             wording.stage = "counting";
             wording.sentences = ranking.interim_sentences();
-            let revocation = view.revoked_certification()?;
+            let revocation = state.revoked_certification;
             let notice = revocation.map(|_| caucus::Sentence::certification_revoked());
             wording.sentences.extend(notice);
             return Ok(wording);
@@ -267,15 +263,13 @@ impl Wording {
             }
         } else {
             let unit_names: Vec<String> = changed_units.into_iter().map(|unit| unit.name).collect();
-            wording.sentences = certified_ranking.certified_title();
+            wording.sentences = certified_ranking.certified_title(ranking);
             let lines = certified_ranking.lines();
             let name_of =
                 |id: &GroupId| Some(lines.iter().find(|it| it.group == *id)?.name.clone());
             let named_groups = wording.sentences.iter().flat_map(|it| &it.groups);
             wording.certified_names = named_groups.filter_map(name_of).collect();
-            wording.correction = ranking.correction_sentences(&unit_names);
-            let moves = ranking.delegate_moves(&certified_ranking);
-            wording.correction.extend(moves);
+            wording.correction = ranking.correction_sentences(&certified_ranking, &unit_names);
         }
         Ok(wording)
     }

@@ -62,15 +62,9 @@ pub(crate) struct Area<'a> {
     pub(crate) name: &'a str,
     pub(crate) district: Option<&'a DistrictId>,
     pub(crate) counts: Counts,
-    pub(crate) counts_without_test_line: Counts,
 }
 
 impl Area<'_> {
-    /// Whether it has only units of the test line.
-    pub(crate) const fn is_test_line(&self) -> bool {
-        self.counts_without_test_line.units == 0 && self.counts.units > 0
-    }
-
     /// Whether it is one of the counties and pools that make up the state or a district.
     pub(crate) fn is_child_of(&self, parent: PlaceId<'_>) -> bool {
         let is_county_or_pool = matches!(self.place.level, Level::County | Level::Pool);
@@ -96,20 +90,14 @@ pub(crate) fn areas(publication: &Publication) -> Vec<Area<'_>> {
         let place = Level::Pool.with_id(pool.id.as_str());
         areas.push(empty_area(place, &pool.name, pool.district.as_ref()));
     }
-    let mut counts: HashMap<PlaceId<'_>, (Counts, Counts)> = HashMap::new();
+    let mut counts: HashMap<PlaceId<'_>, Counts> = HashMap::new();
     for (unit, row) in publication.unit_rows() {
-        let is_test_line = publication.roster.is_test_line(unit);
         for place in areas_of(publication, unit) {
-            let (all, without_test_line) = counts.entry(place).or_default();
-            all.add_unit(row);
-            if !is_test_line {
-                without_test_line.add_unit(row);
-            }
+            counts.entry(place).or_default().add_unit(row);
         }
     }
     for area in &mut areas {
-        let own_counts = counts.get(&area.place).copied();
-        (area.counts, area.counts_without_test_line) = own_counts.unwrap_or_default();
+        area.counts = counts.get(&area.place).copied().unwrap_or_default();
     }
     areas
 }
@@ -120,7 +108,6 @@ fn empty_area<'a>(place: PlaceId<'a>, name: &'a str, district: Option<&'a Distri
         name,
         district,
         counts: Counts::default(),
-        counts_without_test_line: Counts::default(),
     }
 }
 

@@ -9,15 +9,13 @@ mod lead;
 use std::collections::BTreeMap;
 
 use caucus::{FindingCode, Roster, SheetRules, Standing, Unit, Worksheet};
-use ledger::{
-    Fault, PaperCheck, PaperState, Release, Tables, UnitChange, UnitEvent, UnitSummary, View,
-};
+use ledger::{Fault, PaperCheck, PaperState, Tables, UnitChange, UnitEvent, View};
 use serde::{Deserialize, Serialize};
 
 pub use self::counts::{PaperCounts, PaperStates};
 pub use self::lead::{CanvassContest, DistrictOutlook, Lead};
 use crate::names::{area_name, csv_name, csv_text};
-use crate::{Summary, Visibility, current_sheet, precinct_summaries};
+use crate::{ElectionResult, Visibility};
 
 /// The state of every unit's paper.
 #[derive(Debug, Clone, PartialEq, Eq, Serialize, Deserialize)]
@@ -91,47 +89,44 @@ struct UnitRecords<'r> {
 }
 
 impl Canvass {
-    /// The canvass of the state that `view` shows. `None` before the first manifest.
-    pub fn read<T: Tables>(
-        view: &View<'_, T>,
-        visibility: Visibility,
-    ) -> Result<Option<Self>, Fault> {
-        let (Some(roster), Some(rules)) = (view.shared_roster()?, view.shared_rules()?) else {
-            return Ok(None);
-        };
-        let precincts = precinct_summaries(view, &roster)?;
-        let mut units = Vec::with_capacity(precincts.len());
-        for precinct in &precincts {
-            units.push(UnitRecords::read(view, &rules, precinct, visibility)?);
+    /// The canvass of a whole election's result. `view` must be the one from which that was read.
+    pub fn read<T: Tables>(view: &View<'_, T>, result: &ElectionResult) -> Result<Self, Fault> {
+        let roster = &result.roster;
+        let rules = &result.rules;
+        let mut units = Vec::with_capacity(roster.unit_count());
+        for (precinct, sheet) in result.precincts().zip(result.read_sheets(view)?) {
+            units.push(UnitRecords {
+                unit: precinct.unit,
+                standing: precinct.standing,
+                paper: view.paper_check(precinct.unit)?,
+                is_shown: precinct.is_shown,
+                sheet,
+            });
         }
         let counts: PaperCounts = units.iter().map(|unit| unit.paper.state).collect();
-        let summaries = Summary::of_contests_from(view, visibility, &precincts)?;
-        let (lead, districts, contests) = match summaries.as_slice() {
-            [summary] if !rules.has_contests() => {
-                let areas = lead::area_outlooks(view, summary, &units)?;
-                (areas.statewide, areas.districts, Vec::new())
-            }
-            _ => {
-                let (lead, contests) = lead::contest_outlooks(view, &summaries, &units)?;
-                (lead, Vec::new(), contests)
-            }
+        let (lead, districts, contests) = if let Some(contest) = result.only_contest() {
+            let areas = lead::area_outlooks(view, contest, &units)?;
+            (areas.statewide, areas.districts, Vec::new())
+        } else {
+            let (lead, contests) = lead::contest_outlooks(view, result, &units)?;
+            (lead, Vec::new(), contests)
         };
         let mut rows = Vec::with_capacity(units.len());
         for unit in &units {
-            rows.push(unit.to_row(view, &roster, &rules)?);
+            rows.push(unit.to_row(view, roster, rules)?);
         }
-        Ok(Some(Self {
-            tree_size: view.tree_size()?.get(),
-            unreleased: visibility == Visibility::Everything,
+        Ok(Self {
+            tree_size: result.state.log_head.size.get(),
+            unreleased: result.state.visibility == Visibility::Everything,
             has_paper: counts.has_paper(),
             counts,
             summary: counts.summary(),
             lead,
             districts,
             contests,
-            counties: areas(&roster, &rules, &units),
+            counties: areas(roster, rules, &units),
             units: rows,
-        }))
+        })
     }
 
     /// The units as a table for spreadsheets, with a byte order mark. Names and reasons stay text there.
@@ -154,23 +149,7 @@ impl Canvass {
     }
 }
 
-impl<'r> UnitRecords<'r> {
-    fn read<T: Tables>(
-        view: &View<'_, T>,
-        rules: &SheetRules,
-        precinct: &UnitSummary<'r>,
-        visibility: Visibility,
-    ) -> Result<Self, Fault> {
-        let unit = precinct.unit;
-        Ok(Self {
-            unit,
-            standing: precinct.standing,
-            sheet: current_sheet(view, &unit.id, rules)?,
-            paper: view.paper_check(unit)?,
-            is_shown: visibility == Visibility::Everything || precinct.release == Release::Released,
-        })
-    }
-
+impl UnitRecords<'_> {
     fn to_row<T: Tables>(
         &self,
         view: &View<'_, T>,
@@ -233,14 +212,9 @@ fn areas(roster: &Roster, rules: &SheetRules, units: &[UnitRecords<'_>]) -> Vec<
 mod state_serde {
     use ledger::PaperState;
     use serde::de::Error as _;
-    use serde::{Deserialize as _, Deserializer, Serializer};
+    use serde::{Deserialize as _, Deserializer};
 
-    pub(super) fn serialize<S: Serializer>(
-        state: &impl std::fmt::Display,
-        serializer: S,
-    ) -> Result<S::Ok, S::Error> {
-        serializer.collect_str(state)
-    }
+    pub(super) use crate::delegates::as_text as serialize;
 
     pub(super) fn deserialize<'de, D: Deserializer<'de>>(
         deserializer: D,

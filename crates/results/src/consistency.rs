@@ -75,11 +75,8 @@ fn sums(publication: &Publication) -> Sums<'_> {
         let Some(figures) = row.report.figures() else {
             continue;
         };
-        // The test line has only the sums of its own county.
-        let is_test = publication.roster.is_test_line(unit);
         let rules = publication.rules.of_unit(unit);
-        let places = areas_of(publication, unit).into_iter();
-        for place in places.filter(|it| !is_test || it.level == Level::County) {
+        for place in areas_of(publication, unit) {
             let is_direct_area = place == publication.county_or_pool_of(unit)
                 || Some(place) == publication.section_district_of(unit);
             for basis in Basis::ALL {

@@ -1,63 +1,98 @@
-//! The districts that divide national delegates, as the statement and the results page print them.
+//! The table of the national delegates, as pages, files, commands and the statement print it.
 
-use caucus::{NationalDelegates, with_commas};
+use caucus::{Part, PartTable, Ranking, name_with_withdrawal};
 use serde::Serialize;
 
-use crate::decimal::SDE_DECIMALS;
-use crate::summary::Summary;
+use crate::announcement::Sentence;
 
-/// A district with its own national delegates.
+/// One part of the national delegates.
 #[derive(Debug, Clone, Serialize)]
-#[cfg_attr(test, derive(schemars::JsonSchema), schemars(rename = "PageDistrict"))]
-pub struct District {
-    /// Its id.
-    pub id: String,
+#[cfg_attr(
+    test,
+    derive(schemars::JsonSchema),
+    schemars(rename = "PageDelegatePart")
+)]
+pub struct DelegatePart {
+    /// `district ID`, `at-large` or `leaders`. The district `state` has all precincts.
+    #[serde(serialize_with = "as_text")]
+    #[cfg_attr(test, schemars(with = "String"))]
+    pub part: Part,
     /// How many delegates it has.
     pub seats: u64,
-    /// The groups, the best first.
-    pub lines: Vec<DistrictLine>,
+    /// The candidates, the most votes first.
+    pub lines: Vec<DelegateLine>,
+    /// The delegates that the arithmetic gives to no candidate.
+    pub open: u64,
+    /// The delegates that figures which cannot be right could move.
+    pub being_checked: u64,
+    /// The fewest votes that move a delegate if they go from one candidate to another. Null in a caucus with alignments,
+    /// and while a delegate of the part is being checked.
+    pub votes_to_move: Option<u64>,
+    /// The threshold, the quota's formula, the delegates that no candidate has, and the closest move.
+    notes: Vec<Sentence>,
 }
 
-/// One group in a district.
+/// One candidate in a part of the delegates.
 #[derive(Debug, Clone, Serialize)]
-#[cfg_attr(test, derive(schemars::JsonSchema))]
-#[cfg_attr(test, schemars(rename = "PageDistrictLine"))]
-pub struct DistrictLine {
-    /// Its name.
+#[cfg_attr(
+    test,
+    derive(schemars::JsonSchema),
+    schemars(rename = "PageDelegateLine")
+)]
+pub struct DelegateLine {
+    /// Her id.
+    pub group: String,
+    /// Her name, with a mark after a withdrawal.
     pub name: String,
-    /// Its votes or state delegate equivalents, as they are printed.
+    /// Her votes or state delegate equivalents, as they are printed.
     pub total: String,
-    /// Its share in percent. Null for abstentions, and without a vote.
+    /// Her share in percent. Null without a vote in the part.
     pub share: Option<String>,
-    /// Its delegates. Null while sheets that cannot be right decide them.
-    pub delegates: Option<u64>,
+    /// Her exact claim to delegates, as it is printed. Null unless she shares the part in proportion.
+    pub quota: Option<String>,
+    /// Her delegates, without those that are being checked.
+    pub delegates: u64,
 }
 
-impl District {
-    /// Empty if the contest has no delegates by district, and where the summary has no ranking.
-    pub fn all(summary: &Summary) -> Vec<Self> {
-        let Some(rules) = summary.contest_rules() else {
-            return Vec::new();
-        };
-        let national = summary.national_delegates();
-        let decimals = rules.award().map_or(0, |_| SDE_DECIMALS);
-        let mut allocations = national.iter().flat_map(NationalDelegates::allocations);
-        let districts = rules.national_rule().map_or_default(|it| it.districts);
-        let districts = districts.into_iter().filter_map(|(id, seats)| {
-            let allocation = allocations.next();
-            let ranking = (!id.is_statewide()).then(|| summary.district_ranking(&id))??;
-            let lines = ranking.lines().iter().map(|line| DistrictLine {
-                name: line.name.clone(),
-                total: with_commas(&line.total.decimal(decimals)),
-                share: ranking.share_of(&line.group),
-                delegates: allocation.map(|it| it.seats_of(&line.group).get()),
-            });
-            Some(Self {
-                id: id.to_string(),
-                seats: seats.get(),
-                lines: lines.collect(),
-            })
-        });
-        districts.collect()
+impl DelegatePart {
+    /// Empty for a contest without national delegates, and without a vote.
+    pub(crate) fn all(ranking: &Ranking) -> Vec<Self> {
+        ranking
+            .delegate_table()
+            .into_iter()
+            .map(Self::new)
+            .collect()
     }
+
+    pub fn notes_text(&self) -> String {
+        caucus::with_full_stops(self.notes.iter().map(|it| &it.text))
+    }
+
+    fn new(table: PartTable) -> Self {
+        let allocation = table.allocation;
+        let lines = table.lines.into_iter().map(|it| DelegateLine {
+            group: it.line.group.to_string(),
+            name: name_with_withdrawal(&it.line.name, it.line.withdrawn),
+            delegates: allocation.seats_of(&it.line.group).get(),
+            total: it.votes,
+            share: it.share,
+            quota: it.quota,
+        });
+        Self {
+            part: table.part,
+            seats: allocation.seats.get(),
+            lines: lines.collect(),
+            open: allocation.open_seats().get(),
+            being_checked: allocation.in_doubt.get(),
+            votes_to_move: table.closest_move.map(|it| it.votes),
+            notes: table.notes.into_iter().map(Sentence::from).collect(),
+        }
+    }
+}
+
+pub(crate) fn as_text<S: serde::Serializer>(
+    value: &impl std::fmt::Display,
+    serializer: S,
+) -> Result<S::Ok, S::Error> {
+    serializer.collect_str(value)
 }

@@ -63,6 +63,8 @@ words! {
         LeafHash "leaf_hash",
         /// Delegates that no group is certain to get.
         Undecided "undecided",
+        /// National delegates that figures which cannot be right could move.
+        BeingChecked "being_checked",
         Units "units",
         UnitsReleased "reported",
         UnitsVerified "verified",
@@ -71,14 +73,14 @@ words! {
         /// Percent of units released.
         PercentReporting "percent_reporting",
         PercentVerified "percent_verified",
-        /// Units of an area without the test line. No column can have this word or the next ones, because of the `_`.
+        /// The same as `units`. No column can have this word or the next ones, because of the `_`.
         Precincts "precincts_total",
         /// Of these, released.
         PrecinctsReported "precincts_reported",
         /// Of these, verified.
         PrecinctsConfirmed "precincts_confirmed",
         PercentOfPrecincts "precincts_percent_reported",
-        /// `true` for the test line.
+        /// A column that is always empty, because no file has the test line.
         TestLine "test_line",
         /// The FIPS code of a county, or of a unit's county.
         Fips "fips_code",
@@ -115,6 +117,7 @@ impl Field {
                 | Self::SheetVersion
                 | Self::Leaf
                 | Self::Undecided
+                | Self::BeingChecked
                 | Self::Units
                 | Self::UnitsReleased
                 | Self::UnitsVerified
@@ -199,8 +202,7 @@ impl<'a> ExpectedValues<'a> {
                 expected.add_field(place, Field::WithinDistrict, district.id);
             }
             if format != Format::Json {
-                let is_test_line = publication.roster.is_test_line(unit);
-                expected.add_location(place, publication.county_or_pool_of(unit), is_test_line);
+                expected.add_fips(place, publication.county_or_pool_of(unit));
             }
             if let Some(figures) = row.report.figures() {
                 expected.add_figures(place, publication.rules.of_unit(unit), figures);
@@ -215,6 +217,13 @@ impl<'a> ExpectedValues<'a> {
                 let place = Level::NationalDelegates.with_id(&row.category);
                 expected.add(place, column, row.delegates);
             }
+        }
+        for (part, seats) in &publication.national_in_doubt {
+            expected.add_field(
+                Level::NationalDelegates.with_id(part),
+                Field::BeingChecked,
+                seats,
+            );
         }
         expected
     }
@@ -259,8 +268,8 @@ impl<'a> ExpectedValues<'a> {
         self.add_field(document, Field::RulesHash, publication.rules_hash.to_hex());
         self.add_field(document, Field::Issuer, publication.issuer.name.as_str());
         self.add_field(document, Field::ResultStatus, publication.file_status());
-        if let Some(certification) = publication.certification {
-            self.add_field(document, Field::CertifiedAt, certification.at);
+        if let Some(time) = publication.certified_at {
+            self.add_field(document, Field::CertifiedAt, time);
         }
         let rules = &publication.rules;
         if let Some(contest) = rules.contest_heading() {
@@ -278,6 +287,13 @@ impl<'a> ExpectedValues<'a> {
             }
         }
         for group in &publication.withdrawn_groups {
+            // NIST's standard has this mark only for candidates.
+            let is_own =
+                |it: &ContestRules| !rules.has_contests() || it.group_in_contest(group).is_some();
+            let mut contests = rules.contests_in_order();
+            if self.format == Format::Nist && contests.any(|it| it.is_question() && is_own(it)) {
+                continue;
+            }
             let group = Level::Group.with_id(group.as_str());
             self.add_field(group, Field::Candidacy, "withdrawn");
         }
@@ -299,12 +315,9 @@ impl<'a> ExpectedValues<'a> {
         }
     }
 
-    fn add_location(&mut self, place: PlaceId<'a>, county: PlaceId<'_>, is_test_line: bool) {
+    fn add_fips(&mut self, place: PlaceId<'a>, county: PlaceId<'_>) {
         if let Some(code) = self.publication.fips(county) {
             self.add_field(place, Field::Fips, code);
-        }
-        if is_test_line {
-            self.add_field(place, Field::TestLine, "true");
         }
     }
 
@@ -395,13 +408,11 @@ impl<'a> ExpectedValues<'a> {
         self.add_field(place, Field::UnitsWithheld, counts.withheld);
         self.add_field(place, Field::PercentReporting, counts.percent_reporting());
         self.add_field(place, Field::PercentVerified, counts.percent_verified());
-        let precincts = area.counts_without_test_line;
-        self.add_field(place, Field::Precincts, precincts.units);
-        self.add_field(place, Field::PrecinctsReported, precincts.reported);
-        self.add_field(place, Field::PrecinctsConfirmed, precincts.verified);
-        let percent = precincts.percent_reporting();
-        self.add_field(place, Field::PercentOfPrecincts, percent);
-        self.add_location(place, place, area.is_test_line());
+        self.add_field(place, Field::Precincts, counts.units);
+        self.add_field(place, Field::PrecinctsReported, counts.reported);
+        self.add_field(place, Field::PrecinctsConfirmed, counts.verified);
+        self.add_field(place, Field::PercentOfPrecincts, counts.percent_reporting());
+        self.add_fips(place, place);
         for basis in Basis::ALL {
             for row in area_rows(publication, basis, place).unwrap_or_default() {
                 let name = row.group.as_ref().map_or("", GroupId::as_str);
@@ -556,6 +567,7 @@ fn is_in_nist(place: PlaceId<'_>, column: Column<'_>) -> bool {
                 | Field::ResultStatus
                 | Field::CertifiedAt
                 | Field::Undecided
+                | Field::BeingChecked
                 | Field::UnitsVerified
                 | Field::UnitsUnderReview
                 | Field::UnitsWithheld

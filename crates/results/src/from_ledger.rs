@@ -1,19 +1,17 @@
-//! Creates a publication from the ledger. It copies the facts and decides nothing.
+//! Creates a publication from a result, and the feed's changes from the ledger's. It copies the facts and decides nothing.
 
 use std::collections::BTreeSet;
 use std::sync::Arc;
 
-use caucus::{Basis, ContestRules, NationalDelegates, Results, Roster, Standing, UnitId};
+use caucus::{Basis, Delegates, NationalDelegates, Part, Roster, Standing, UnitId};
 use ledger::{Fault, LeafChange, Tables, UnitChange, UnitEvent, View};
 use receipt::leaf::{LeafKind, Scope};
 
-use crate::announcement::Announcement;
 use crate::day::{Day, Moment};
 use crate::feed::{ChangeKind, LoggedChange};
 use crate::map::CountyMap;
-use crate::night::{Night, Visibility};
-use crate::publication::{Certified, Issuer, NationalRow, Publication};
-use crate::summary::Summary;
+use crate::publication::{Issuer, NationalRow, Publication};
+use crate::{ContestResult, ElectionResult, PrecinctRow, Visibility};
 
 /// The facts of a publication that are not in the log: who publishes, and when.
 #[derive(Debug, Clone, PartialEq, Eq)]
@@ -29,56 +27,52 @@ impl Publication {
     /// The publication of the state that `view` shows, with the released results. `None` before the first
     /// manifest.
     pub fn of<T: Tables>(view: &View<'_, T>, info: PublicationInfo) -> Result<Option<Self>, Fault> {
-        let manifest = view.manifest_at(view.tree_size()?)?;
-        let with_units = true;
-        let night = Night::read(view, Visibility::Released, with_units)?;
-        let Some((manifest, night)) = manifest.zip(night) else {
+        let Some(result) = ElectionResult::read(view, Visibility::Released)? else {
             return Ok(None);
         };
-        let rules = Arc::unwrap_or_clone(night.rules);
-        // A count has nothing to recompute.
-        let has_basis = |it: &&Results| it.basis != Basis::Recomputed || rules.award().is_some();
-        let results_by_basis = night.results.iter().filter(has_basis);
-        let contest = rules.only_contest();
-        let national_rule = contest.and_then(|it| it.national_rule());
-        let summary = national_rule.map(|_| Summary::read(view, Visibility::Released));
-        let summary = summary.transpose()?.flatten();
-        let reported_delegates = summary.and_then(|it| it.national_delegates());
-        let national = results_by_basis.filter_map(|results| {
-            let delegates = match results.basis {
-                Basis::Reported => reported_delegates.clone(),
-                Basis::Recomputed | Basis::Verified => caucus::allocate_national(contest?, results),
-            };
-            Some((results.basis, national_rows(contest?, delegates.as_ref())?))
+        Ok(Some(Self::new(&result, result.read_rows(view)?, info)))
+    }
+
+    /// `result` must be the released one, and `rows` its own.
+    pub fn new(result: &ElectionResult, rows: Vec<PrecinctRow>, info: PublicationInfo) -> Self {
+        let state = &result.state;
+        let roster = result.roster.without_test_line();
+        let rows = rows.into_iter().zip(result.units());
+        let rows = rows.filter(|(_, unit)| !unit.is_test_line);
+        let sums = Basis::ALL.map(|basis| {
+            let mut sums = result.sums(basis).into_owned();
+            sums.counties.retain(|id, _| roster.county(id).is_some());
+            (basis, sums)
         });
-        let results = night.results.iter().cloned();
-        let units = night.units.unwrap_or_default().into_iter();
-        let whole_roster = view.of_contest(None).shared_roster()?;
-        Ok(Some(Self {
-            election: manifest.header.election,
-            title: rules.title().to_owned(),
-            mode: manifest.kind,
+        let contest = result.only_contest();
+        let national = Basis::ALL.into_iter();
+        let national = national.filter_map(|basis| Some((basis, national_rows(contest?, basis)?)));
+        let delegates = contest.and_then(|it| it.ranking()?.delegates());
+        let parts = delegates.into_iter().flat_map(|it| &it.parts);
+        let in_doubt = parts.map(|(part, it)| (part_id(part), it.in_doubt));
+        let certification = state.certification;
+        Self {
+            election: state.election.clone(),
+            title: result.rules.title().to_owned(),
+            mode: state.kind,
             issuer: info.issuer,
             day: info.day,
             generated_at: info.generated_at,
             build: info.build,
-            rules_hash: manifest.rules_hash,
-            log_head: night.log_head,
-            withdrawn_groups: view.withdrawn_groups()?,
-            units: units.map(|unit| unit.row).collect(),
+            rules_hash: state.rules_hash,
+            log_head: state.log_head,
+            withdrawn_groups: result.withdrawn.clone(),
+            units: rows.map(|(it, _)| it.row).collect(),
             national_delegates: national.collect(),
-            certification: night.certification.and_then(|certification| {
-                Some(Certified {
-                    at: Moment::from_unix(certification.signed_at.get())?,
-                    is_corrected: certification.has_changed_since,
-                })
-            }),
-            results: results.map(|results| (results.basis, results)).collect(),
-            outcomes: Announcement::of_contests(view, Visibility::Released)?,
-            county_map: whole_roster.and_then(|it| CountyMap::of(&it).ok()),
-            roster: night.roster,
-            rules,
-        }))
+            national_in_doubt: in_doubt.filter(|(_, it)| *it > Delegates::ZERO).collect(),
+            official: result.official,
+            certified_at: certification.and_then(|it| Moment::from_unix(it.signed_at.get())),
+            results: sums.into(),
+            outcomes: result.announcements().cloned().collect(),
+            county_map: CountyMap::of(&state.whole_roster).ok(),
+            roster: Arc::new(roster),
+            rules: (*result.rules).clone(),
+        }
     }
 
     /// The delegates of a count that no group has.
@@ -90,21 +84,23 @@ impl Publication {
     }
 }
 
-/// The delegates of every group in every part, in the order of the rules; zeros if none are decided. `None` if the rules
-/// have none.
-fn national_rows(
-    rules: &ContestRules,
-    delegates: Option<&NationalDelegates>,
-) -> Option<Vec<NationalRow>> {
-    let districts = rules.national_rule()?.districts.into_iter();
-    let categories = districts.map(|(id, _)| id.to_string());
-    let categories = categories.chain(["at-large", "leaders"].map(str::to_owned));
-    let mut allocations = delegates.iter().flat_map(|it| it.allocations());
+/// The delegates of every group in every part, in the order of the rules. `None` if the rules have none on this basis.
+fn national_rows(contest: &ContestResult, basis: Basis) -> Option<Vec<NationalRow>> {
+    let rules = &contest.contest_rules;
+    let delegates = match basis {
+        Basis::Reported => contest.ranking().and_then(|it| it.delegates().cloned()),
+        // A count has nothing to recompute.
+        Basis::Recomputed if rules.award().is_none() => return None,
+        Basis::Recomputed | Basis::Verified => {
+            caucus::allocate_national(rules, contest.sums(basis), &contest.decisions)
+        }
+    };
+    let mut allocations = delegates.iter().flat_map(NationalDelegates::allocations);
     let mut rows = Vec::new();
-    for category in categories {
+    for (part, _) in rules.national_rule()?.parts() {
         let seats = allocations.next();
         rows.extend(rules.groups().iter().map(|group| NationalRow {
-            category: category.clone(),
+            category: part_id(&part),
             group: group.id.clone(),
             delegates: seats.map_or_default(|it| it.seats_of(&group.id)),
         }));
@@ -112,9 +108,18 @@ fn national_rows(
     Some(rows)
 }
 
+/// Data files name a district by its id alone.
+fn part_id(part: &Part) -> String {
+    match part {
+        Part::District(id) => id.to_string(),
+        Part::Seats | Part::AtLarge | Part::PartyLeaders => part.to_string(),
+    }
+}
+
 /// Converts the ledger's changes into those of the feed. A leaf about a county, or about everything, changes
-/// each unit of its scope.
+/// each unit of its scope. The test line is left out; `roster` must not have it.
 pub fn feed_changes(changes: &[LeafChange], roster: &Roster) -> Vec<LoggedChange> {
+    let is_precinct = |id: &UnitId| !id.is_canary() || roster.unit(id).is_some();
     let mut entries = Vec::new();
     for change in changes {
         let entry = |unit: &UnitId, kind| LoggedChange {
@@ -123,7 +128,7 @@ pub fn feed_changes(changes: &[LeafChange], roster: &Roster) -> Vec<LoggedChange
             kind,
             time: change.signed_at.unwrap_or_default().get(),
         };
-        for unit in &change.units {
+        for unit in change.units.iter().filter(|it| is_precinct(&it.unit)) {
             let kinds = change_kinds(unit).into_iter();
             entries.extend(kinds.map(|kind| entry(&unit.unit, kind)));
         }

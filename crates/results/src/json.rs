@@ -14,12 +14,13 @@
 //! outcome       { stage, text, elected, elected_names, passed, is_final, not_final, can_change }; see `announcement.rs`
 //! groups        [{ group, name, withdrawn: true (only if it has withdrawn) }]
 //! areas         [{ level, place, name, within, units, reported, verified, held, withheld,
-//!                  percent_reporting, percent_verified,            all these count the test line too
+//!                  percent_reporting, percent_verified,
 //!                  precincts_total, precincts_reported, precincts_confirmed, precincts_percent_reported,
-//!                  test_line: true (only for the test line), fips_code (only if it is known),
+//!                  fips_code (only if it is known),
 //!                  results: { reported | recomputed | verified: [row] } }]
 //! national      { reported | recomputed | verified: [{ part, group, delegates }] }
 //! national_open only in a count with delegates: those that no group has, on the reported basis
+//! national_being_checked   only if there are any: by part, the delegates that figures which cannot be right could move
 //! units         [{ unit, level, name, within, published, standing, marks, findings,
 //!                  within_district (only if its county lies in several districts),
 //!                  head: { seq, leaf, leaf_hash } | null,

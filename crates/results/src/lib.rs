@@ -1,4 +1,4 @@
-//! Exports results in several formats, and checks that each file contains exactly what was published.
+//! The one result of an election ([`ElectionResult`]), and the pages and files that are made from it.
 //!
 //! In 2020 an exporter put some columns in the wrong place, and headquarters came to doubt correct figures.
 //! Here every file is read back before it is offered. [`write_checked`] writes the file and parses its bytes with a
@@ -13,18 +13,20 @@
 //!
 //! Each format is described at the top of its file. The same publication always gives the same bytes.
 //!
-//! The input is one [`Publication`], copied from the ledger's view (`from_ledger.rs`). This crate uses no clock,
-//! no files and no sockets.
+//! A file's input is one [`Publication`]: the published result with its precincts' rows. This crate uses no clock, no
+//! files and no sockets.
 
 mod announcement;
 mod areas;
 pub mod canvass;
 mod cells;
 mod consistency;
+mod contest_result;
 mod day;
 mod decimal;
-mod districts;
+mod delegates;
 mod download;
+mod election_state;
 mod expected;
 mod fault;
 pub mod feed;
@@ -32,39 +34,41 @@ mod from_ledger;
 mod json;
 mod map;
 mod names;
-mod night;
 mod nist;
 mod open_precincts;
 pub mod page;
 mod place;
+mod precinct_rows;
 mod press_csv;
 mod publication;
 mod read_csv;
+mod result;
 mod summary;
 mod tidy_csv;
 mod wide_csv;
 
-pub use announcement::Announcement;
+pub use announcement::{Announcement, LineOutcome};
 pub use areas::{Counts, percent_rounded_down};
 pub use caucus::with_commas;
+pub use contest_result::ContestResult;
 pub use day::{Day, Moment};
-pub use districts::{District, DistrictLine};
+pub use delegates::{DelegateLine, DelegatePart};
 pub use download::{Download, DownloadFault};
+pub use election_state::{ElectionState, Visibility};
 pub use fault::{Difference, ExportFault};
 pub use from_ledger::{PublicationInfo, change_kinds, feed_changes};
 pub use json::SCHEMA;
 pub use names::{csv_name, csv_text};
-pub use night::{Night, NightUnit, Visibility};
 pub use nist::{Problem, ProblemKind, check as check_nist};
-pub use open_precincts::OpenPrecincts;
+pub use open_precincts::{ContestOutlook, OpenPrecincts};
+pub use precinct_rows::PrecinctRow;
 pub use press_csv::PressFault;
 pub use publication::{
-    Certified, Figures, Head, Issuer, LogHead, Mark, NationalRow, Publication, PublishState,
-    ShownReport, UnitRow, UnitSdes,
+    Figures, Head, Issuer, LogHead, Mark, NationalRow, Publication, PublishState, ShownReport,
+    UnitRow, UnitSdes,
 };
-pub use summary::{OfficialStatus, Progress, Summary, current_sheet, precinct_summaries};
-
-use std::borrow::Cow;
+pub use result::ElectionResult;
+pub use summary::{OfficialStatus, PrecinctState, Progress, Summary};
 
 use caucus::words;
 use expected::ExpectedValues;
@@ -109,9 +113,8 @@ pub fn write_checked(format: Format, publication: &Publication) -> Result<Vec<u8
         return Err(ExportFault::of_file(format, what));
     }
     consistency::check(publication, format)?;
-    let publication = subset_for_format(format, publication);
-    let bytes = write(format, &publication)?;
-    compare(format, &publication, &bytes)?;
+    let bytes = write(format, publication)?;
+    check_file(format, publication, &bytes)?;
     Ok(bytes)
 }
 
@@ -121,17 +124,6 @@ pub fn check_file(
     publication: &Publication,
     bytes: &[u8],
 ) -> Result<(), ExportFault> {
-    compare(format, &subset_for_format(format, publication), bytes)
-}
-
-fn subset_for_format(format: Format, publication: &Publication) -> Cow<'_, Publication> {
-    match format {
-        Format::CsvTidy | Format::CsvWide | Format::Json => Cow::Borrowed(publication),
-        Format::Nist => Cow::Owned(nist::exportable_part(publication)),
-    }
-}
-
-fn compare(format: Format, publication: &Publication, bytes: &[u8]) -> Result<(), ExportFault> {
     let expected = ExpectedValues::new(publication, format);
     match format {
         Format::CsvTidy | Format::CsvWide => read_csv::verify(format, &expected, bytes)?,

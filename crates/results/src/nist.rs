@@ -27,7 +27,7 @@
 //!               correction if a unit was recounted or corrected, else unofficial-complete
 //! ```
 //!
-//! The file has no test line. A question is a `BallotMeasureContest`, and has no candidates. A threshold for which the
+//! A question is a `BallotMeasureContest`, and has no candidates. A threshold for which the
 //! standard has no word is the `VoteVariation` `other`, with the rule in words. Candidates whose election is certified have
 //! the `PostElectionStatus` `winner`, and `Notes` has a line with each contest's outcome.
 //!
@@ -63,11 +63,7 @@ pub use check::{Problem, ProblemKind, check};
 pub(crate) use read::verify;
 pub(crate) use write::write;
 
-use std::sync::Arc;
-
 use caucus::ColumnId;
-
-use crate::publication::Publication;
 
 /// Columns for which the standard has fields of its own.
 const BALLOTS: &str = "ballots";
@@ -103,21 +99,4 @@ fn other_type(column: &ColumnId) -> &str {
 fn column_of(other_type: &str) -> Option<ColumnId> {
     let entry = OTHER_TYPE_NAMES.iter().find(|(_, it)| *it == other_type);
     entry.map_or_else(|| ColumnId::parse(other_type), |(column, _)| Some(*column))
-}
-
-/// The publication without the test line, which a consumer would take for a county with precincts. Withdrawn answers
-/// lose their mark, because the standard has it only for candidates.
-pub(crate) fn exportable_part(publication: &Publication) -> Publication {
-    let mut subset = publication.clone();
-    let roster = Arc::new(publication.roster.without_test_line());
-    subset.units.retain(|row| roster.unit(&row.unit).is_some());
-    for results in subset.results.values_mut() {
-        results.counties.retain(|id, _| roster.county(id).is_some());
-    }
-    let rules = &publication.rules;
-    for question in rules.contests_in_order().filter(|it| it.is_question()) {
-        let withdrawn = &mut subset.withdrawn_groups;
-        withdrawn.retain(|id| rules.has_contests() && question.group_in_contest(id).is_none());
-    }
-    Publication { roster, ..subset }
 }

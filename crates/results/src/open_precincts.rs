@@ -6,12 +6,13 @@ use std::collections::btree_map::Entry;
 use std::sync::Arc;
 
 use caucus::{
-    Cell, Claims, OpenReason, Outlook, Ranking, Roster, SheetRules, TotalsError, Unit, UnitId,
-    UnitInput, Worksheet,
+    Basis, Cell, Claims, OpenReason, Outlook, Ranking, Roster, SheetRules, TotalsError, Unit,
+    UnitId, UnitInput, Worksheet,
 };
-use ledger::{Fault, Table, Tables, View};
+use ledger::{ContraryRecord, Fault, Table, Tables, View};
 
-use crate::summary::{Summary, current_sheet};
+use crate::contest_result::ContestResult;
+use crate::precinct_rows::current_sheet;
 
 /// The reasons with which only the figures of open records can replace those that count.
 const BOUNDED_BY_CLAIMS: [OpenReason; 2] = [OpenReason::Disputed, OpenReason::Contradicted];
@@ -36,36 +37,77 @@ struct OpenPrecinct {
     sheet: Option<Worksheet>,
 }
 
+/// What can still change in one contest.
+#[derive(Debug)]
+pub struct ContestOutlook {
+    /// The whole contest first, then its districts.
+    pub areas: Vec<Outlook>,
+    pub open_precincts: OpenPrecincts,
+    /// Signed records with other figures that are not settled. A precinct that is not shown has none.
+    pub contrary_records: Vec<ContraryRecord>,
+}
+
+impl ContestResult {
+    /// `view` must show this contest, at the size of this result. At most `limit` contrary records are listed.
+    pub fn read_outlook<T: Tables>(
+        &self,
+        view: &View<'_, T>,
+        limit: usize,
+    ) -> Result<ContestOutlook, Fault> {
+        let open_precincts = OpenPrecincts::read(view, self)?;
+        let sheets = self.read_sheets(view)?;
+        let units = self.precincts().zip(&sheets).map(|(it, sheet)| UnitInput {
+            unit: it.unit,
+            worksheet: sheet.as_ref(),
+            open_reason: None,
+        });
+        let mut contrary_records = Vec::new();
+        for input in open_precincts.unit_inputs() {
+            if contrary_records.len() < limit && input.open_reason != Some(OpenReason::Unpublished)
+            {
+                contrary_records.extend(view.open_records_of(input.unit)?);
+            }
+        }
+        contrary_records.truncate(limit);
+        Ok(ContestOutlook {
+            areas: open_precincts.outlooks(self, units)?,
+            open_precincts,
+            contrary_records,
+        })
+    }
+}
+
 impl OpenPrecincts {
-    pub fn read<T: Tables>(view: &View<'_, T>, summary: &Summary) -> Result<Self, Fault> {
-        let mut open = Self::read_partially(view, summary)?;
-        open.read_claims(view, summary, &FULLY_OPEN)?;
+    pub(crate) fn read<T: Tables>(
+        view: &View<'_, T>,
+        contest: &ContestResult,
+    ) -> Result<Self, Fault> {
+        let mut open = Self::read_partially(view, contest)?;
+        open.read_claims(view, contest, &FULLY_OPEN)?;
         Ok(open)
     }
 
     /// Leaves out the records of precincts that are open in any case. Those can only raise their limits.
     pub(crate) fn read_partially<T: Tables>(
         view: &View<'_, T>,
-        summary: &Summary,
+        contest: &ContestResult,
     ) -> Result<Self, Fault> {
-        let open_units = summary.open_units.iter();
-        let open_units =
-            open_units.filter_map(|(id, reason)| Some((summary.roster.unit(id)?.clone(), *reason)));
+        let open_units = contest
+            .open_units()
+            .map(|(unit, reason)| (unit.clone(), reason));
         let mut open = Self {
             precincts: BTreeMap::new(),
             claims: BTreeMap::new(),
-            roster: Arc::clone(&summary.roster),
+            roster: Arc::clone(&contest.roster),
         };
         for (unit, reason) in open_units.chain(view.unsettled_units()?) {
             let is_elsewhere = |id| open.roster.county(id).is_none();
-            if unit.section().is_some_and(is_elsewhere)
-                && let Some(whole_roster) = view.of_contest(None).shared_roster()?
-            {
-                open.roster = whole_roster;
+            if unit.section().is_some_and(is_elsewhere) {
+                open.roster = Arc::clone(&contest.state.whole_roster);
             }
             if let Entry::Vacant(entry) = open.precincts.entry(unit.id.clone()) {
                 let is_shown = ![OpenReason::Missing, OpenReason::Unpublished].contains(&reason);
-                let sheet = is_shown.then(|| current_sheet(view, &unit.id, summary.rules()));
+                let sheet = is_shown.then(|| current_sheet(view, &unit.id, &contest.rules));
                 entry.insert(OpenPrecinct {
                     sheet: sheet.transpose()?.flatten(),
                     unit,
@@ -73,21 +115,21 @@ impl OpenPrecincts {
                 });
             }
         }
-        open.read_claims(view, summary, &BOUNDED_BY_CLAIMS)?;
+        open.read_claims(view, contest, &BOUNDED_BY_CLAIMS)?;
         Ok(open)
     }
 
     fn read_claims<T: Tables>(
         &mut self,
         view: &View<'_, T>,
-        summary: &Summary,
+        contest: &ContestResult,
         reasons: &[OpenReason],
     ) -> Result<(), Fault> {
         let precincts = self.precincts.values();
         for precinct in precincts.filter(|it| reasons.contains(&it.reason)) {
             let records = view.open_records_of(&precinct.unit)?;
             let cells = records.into_iter().flat_map(|it| it.cells);
-            let claims = precinct.claims(summary.rules(), cells);
+            let claims = precinct.claims(&contest.rules, cells);
             self.claims.insert(precinct.unit.id.clone(), claims);
         }
         Ok(())
@@ -113,14 +155,11 @@ impl OpenPrecincts {
 
     /// The outlook of each area. `other_units` are the contest's precincts; open ones among them are replaced. Where such
     /// a state is open too, every figure may change.
-    pub fn outlooks<'a>(
+    pub(crate) fn outlooks<'a>(
         &'a self,
-        summary: &Summary,
+        contest: &ContestResult,
         other_units: impl Iterator<Item = UnitInput<'a>>,
     ) -> Result<Vec<Outlook>, Fault> {
-        let Some(rules) = summary.contest_rules() else {
-            return Ok(Vec::new());
-        };
         let mut units: Vec<_> = self.unit_inputs().collect();
         let mut claims = self.claims.clone();
         for input in other_units {
@@ -129,7 +168,9 @@ impl OpenPrecincts {
             }
             units.extend(self.reason(&input.unit.id).is_none().then_some(input));
         }
-        caucus::outlook(rules, &self.roster, units, &claims).map_err(overflow_fault)
+        let rules = &contest.contest_rules;
+        caucus::outlook(rules, &self.roster, units, &claims, &contest.decisions)
+            .map_err(overflow_fault)
     }
 
     pub(crate) fn counts_by_reason(&self) -> BTreeMap<OpenReason, u64> {
@@ -145,12 +186,11 @@ impl OpenPrecincts {
     pub(crate) fn can_change<T: Tables>(
         &mut self,
         view: &View<'_, T>,
-        summary: &Summary,
+        contest: &ContestResult,
         ranking: &Ranking,
     ) -> Result<(bool, bool), Fault> {
-        let (Some(rules), Some(results)) = (summary.contest_rules(), summary.results()) else {
-            return Ok((false, false));
-        };
+        let rules = &*contest.contest_rules;
+        let results = contest.sums(Basis::Reported);
         let can_change = |open: &Self, others: &[(&Unit, Option<Worksheet>)]| {
             let others = others.iter().map(|(unit, sheet)| UnitInput {
                 unit,
@@ -173,10 +213,10 @@ impl OpenPrecincts {
         if !has_unread_records || lead && (delegates || rules.national_rule().is_none()) {
             return Ok((lead, delegates));
         }
-        self.read_claims(view, summary, &FULLY_OPEN)?;
+        self.read_claims(view, contest, &FULLY_OPEN)?;
         // In a caucus any other sheet may lack a game of chance.
         let mut others = Vec::new();
-        for unit in summary.roster.real_units() {
+        for unit in contest.roster.real_units() {
             if rules.award().is_some() && self.reason(&unit.id).is_none() {
                 others.push((unit, current_sheet(view, &unit.id, rules)?));
             }

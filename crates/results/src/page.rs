@@ -23,6 +23,7 @@ mod disputes;
 mod edits;
 mod headline;
 mod precinct;
+mod precincts;
 mod story;
 mod totals;
 
@@ -32,7 +33,8 @@ pub use corrections::{Change, CorrectionLog, Corrections};
 pub use disputes::{
     AboutUnit, DisputeLog, DisputedCell, Disputes, ListedDispute, ListedReview, SignedAct,
 };
-pub use precinct::{Precinct, Precincts, Scan};
+pub use precinct::{Precinct, Scan};
+pub use precincts::Precincts;
 pub use story::{Story, StoryCell, StoryEvent};
 pub use totals::{Counties, Totals};
 
@@ -40,10 +42,14 @@ pub use crate::map::{CountyMap, NoMap};
 pub use crate::names::area_name;
 
 use caucus::Standing;
-use ledger::{Release, UnitSummary};
+use ledger::Release;
 
-fn is_published(unit: &UnitSummary<'_>) -> bool {
-    unit.standing != Standing::NotReported && unit.release == Release::Released
+/// `silent`, `unpublished`, or the standing of a published unit.
+const fn state_word(standing: Standing, release: Release) -> &'static str {
+    match (standing, release) {
+        (Standing::NotReported, _) | (_, Release::Released) => standing.as_str(),
+        (_, Release::Withheld) => "unpublished",
+    }
 }
 
 #[cfg(test)]

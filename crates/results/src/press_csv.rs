@@ -3,10 +3,11 @@
 //! ```text
 //! Level | County | Precinct | Status | Precincts included | Precincts | <room>… | <Candidate>, <column>… | Note | Election | Results | As of
 //! Contest | Percent of precincts | FIPS | Outcome | Elected | Passed | Final | <Candidate>, National delegates… | Open national delegates
+//! National delegates being checked | <Candidate>, Quota… | Votes that move a delegate | How the delegates are divided
 //! ```
 //!
-//! The first row is the total, then come the counties and pools, the precincts, and the districts that have national
-//! delegates. Only a contest with such delegates has their columns. Cells of unpublished figures are
+//! The first row is the total, then come the counties and pools, the precincts, and the parts of the national
+//! delegates: the districts, then those that the whole state divides. Only a contest with such delegates has their columns. Cells of unpublished figures are
 //! empty. The test line has no row. The file is CSV in UTF-8 with a byte order mark, without which Excel misreads accents.
 //! Only an election with several contests has the column `Contest`. Only the total has the outcome. An area with a
 //! split precinct has no sum of the ballots cast, because some of them lack the contest. Precincts without a county have
@@ -15,12 +16,12 @@
 use std::collections::BTreeMap;
 
 use caucus::{
-    Basis, Column, ColumnId, ContestRules, Group, GroupId, NationalDelegates, SheetRules, Standing,
-    Unit,
+    Basis, Column, ColumnId, ContestRules, Group, GroupId, Part, SheetRules, Standing, Unit,
 };
 use receipt::ElectionKind;
 
 use crate::areas::{area_rows, percent_rounded_down};
+use crate::delegates::DelegatePart;
 use crate::expected::sde_of;
 use crate::names::{area_name, csv_name, csv_text};
 use crate::place::{Level, PlaceId};
@@ -88,8 +89,8 @@ fn write(publication: &Publication, rules: &ContestRules) -> Result<Vec<u8>, csv
     let headings = headings.chain(EXTRA_HEADINGS);
     table.write_record(headings.chain(national_headings.iter().map(String::as_str)))?;
     let outcome = publication.outcome(rules);
-    let national = outcome.and_then(|it| it.ranking.delegates());
-    let units: Vec<UnitWithRow<'_>> = publication.precincts().collect();
+    let parts = outcome.map_or_default(|it| DelegatePart::all(&it.ranking));
+    let units: Vec<UnitWithRow<'_>> = publication.unit_rows().collect();
     let mut areas: BTreeMap<(&str, PlaceId<'_>), Vec<UnitWithRow<'_>>> = BTreeMap::new();
     for (unit, row) in &units {
         let place = publication.county_or_pool_of(unit);
@@ -97,70 +98,122 @@ fn write(publication: &Publication, rules: &ContestRules) -> Result<Vec<u8>, csv
         areas.entry((name, place)).or_default().push((unit, row));
     }
     let repeated_cells: Vec<String> = repeated_cells(publication).collect();
-    let mut write_row = |cells: Vec<String>, place: PlaceId<'_>, units: &[UnitWithRow<'_>]| {
-        let mut extra = extra_cells(publication, place, units);
-        if let Some(national) = &national {
-            extra.extend(delegate_cells(rules, national, place));
-        }
-        let width = EXTRA_HEADINGS.len() + national_headings.len();
-        extra.resize(width, String::new());
+    let mut write_row = |cells: Vec<String>, mut extra: Vec<String>| {
+        extra.resize(
+            EXTRA_HEADINGS.len() + national_headings.len(),
+            String::new(),
+        );
         table.write_record(cells.iter().chain(&repeated_cells).chain(&extra))
     };
-    let total_row = area_row(publication, rules, &columns, ("", PlaceId::STATE), &units);
-    write_row(total_row, PlaceId::STATE, &units)?;
-    for (area @ (_, place), units) in areas.iter().filter(|((name, _), _)| !name.is_empty()) {
-        let row = area_row(publication, rules, &columns, *area, units);
-        write_row(row, *place, units)?;
+    let figures = |label, place, units: &[UnitWithRow<'_>]| {
+        area_row(publication, rules, &columns, (label, place), units)
+    };
+    let extra = |place, units: &[UnitWithRow<'_>]| extra_cells(publication, place, units);
+    let total_extra = [
+        extra(PlaceId::STATE, &units),
+        outcome_cells(publication),
+        delegate_cells(rules, &parts),
+    ];
+    write_row(
+        figures(["Total".into(), String::new()], PlaceId::STATE, &units),
+        total_extra.concat(),
+    )?;
+    for ((name, place), units) in areas.iter().filter(|((name, _), _)| !name.is_empty()) {
+        let label = ["County".into(), csv_name("County", name)];
+        write_row(figures(label, *place, units), extra(*place, units))?;
     }
     for ((name, place), units) in &areas {
         for unit in units {
             let row = unit_row(&publication.rules, &columns, name, *unit);
-            write_row(row, *place, &[*unit])?;
+            write_row(row, extra(*place, &[*unit]))?;
         }
     }
-    let districts = rules.national_rule().map_or_default(|it| it.districts);
-    for (district, _) in districts.iter().filter(|(id, _)| !id.is_statewide()) {
-        let name = format!("District {}", district.as_str());
-        let place = Level::District.with_id(district.as_str());
-        let mut units = units.clone();
-        units.retain(|(unit, _)| publication.roster.district_of(rules, unit) == Some(district));
-        let row = area_row(publication, rules, &columns, (&name, place), &units);
-        write_row(row, place, &units)?;
+    let sized_parts = rules.national_rule().map_or_default(|it| it.parts());
+    for (part, _) in sized_parts.iter().filter(|(_, seats)| seats.get() > 0) {
+        let (level, place, units) = area_of_part(publication, rules, part, &units);
+        let mut cells = extra(place, &units);
+        cells.resize(EXTRA_HEADINGS.len(), String::new());
+        let own_part = parts.iter().find(|it| it.part == *part);
+        cells.extend(own_part.map_or_default(|it| part_cells(rules, it)));
+        write_row(figures([level.into(), part.name()], place, &units), cells)?;
     }
     Ok([BYTE_ORDER_MARK, &crate::csv_bytes(table)?].concat())
 }
 
+/// The level of a part's row, and the place and precincts whose votes divide it.
+fn area_of_part<'a>(
+    publication: &Publication,
+    rules: &ContestRules,
+    part: &'a Part,
+    units: &[UnitWithRow<'a>],
+) -> (&'static str, PlaceId<'a>, Vec<UnitWithRow<'a>>) {
+    let mut units = units.to_vec();
+    match part {
+        Part::District(id) if !id.is_statewide() => {
+            units.retain(|(unit, _)| publication.roster.district_of(rules, unit) == Some(id));
+            ("District", Level::District.with_id(id.as_str()), units)
+        }
+        Part::District(_) | Part::Seats | Part::AtLarge | Part::PartyLeaders => {
+            ("Delegates", PlaceId::STATE, units)
+        }
+    }
+}
+
 /// Empty without national delegates.
 fn delegate_headings(rules: &ContestRules) -> Vec<String> {
-    let names = rules.groups().iter().map(|it| &it.name);
-    let headings = names.map(|it| csv_text(&format!("{it}, National delegates")));
-    let headings = headings.chain(["Open national delegates".to_owned()]);
+    let for_each = |what: &'static str| {
+        let groups = rules.groups().iter();
+        groups.map(move |it| csv_text(&format!("{}, {what}", it.name)))
+    };
+    let headings = for_each("National delegates")
+        .chain(
+            [
+                "Open national delegates",
+                "National delegates being checked",
+            ]
+            .map(String::from),
+        )
+        .chain(for_each("Quota"))
+        .chain(
+            [
+                "Votes that move a delegate",
+                "How the delegates are divided",
+            ]
+            .map(String::from),
+        );
     let has_delegates = rules.national_rule().is_some();
     headings.filter(|_| has_delegates).collect()
 }
 
-/// Each group's delegates in the state or a district, and the open ones. Empty for another place.
-fn delegate_cells(
-    rules: &SheetRules,
-    national: &NationalDelegates,
-    place: PlaceId<'_>,
-) -> Vec<String> {
-    let groups = rules.groups().iter().map(|it| &it.id);
-    let mut districts = national.districts.iter();
-    let district = districts.find(|(id, _)| Level::District.with_id(id.as_str()) == place);
-    let (mut counts, open): (Vec<_>, _) = match district {
-        Some((_, it)) => (groups.map(|id| it.seats_of(id)).collect(), it.open_seats()),
-        None if place == PlaceId::STATE => (
-            groups.map(|id| national.seats_of(id)).collect(),
-            national.open_seats(),
-        ),
-        None => return Vec::new(),
-    };
-    counts.push(open);
-    counts.iter().map(ToString::to_string).collect()
+/// Each group's delegates in these parts, the open ones, and those that are being checked. Empty without a part.
+fn delegate_cells(rules: &SheetRules, parts: &[DelegatePart]) -> Vec<String> {
+    let of_groups = rules.groups().iter().map(|group| {
+        let lines = parts.iter().flat_map(|it| &it.lines);
+        let lines = lines.filter(|it| it.group == group.id.as_str());
+        lines.map(|it| it.delegates).sum::<u64>()
+    });
+    let open = parts.iter().map(|it| it.open).sum();
+    let being_checked = parts.iter().map(|it| it.being_checked).sum();
+    let counts = of_groups
+        .chain([open, being_checked])
+        .map(|it| it.to_string());
+    counts.filter(|_| !parts.is_empty()).collect()
 }
 
-/// The last cells of a row about these precincts of the state or a county.
+/// The cells of [`delegate_headings`] for one part.
+fn part_cells(rules: &SheetRules, part: &DelegatePart) -> Vec<String> {
+    let quotas = rules.groups().iter().map(|group| {
+        let line = part.lines.iter().find(|it| it.group == group.id.as_str());
+        line.and_then(|it| it.quota.clone()).unwrap_or_default()
+    });
+    let mut cells = delegate_cells(rules, std::slice::from_ref(part));
+    cells.extend(quotas);
+    cells.push(part.votes_to_move.map_or_default(|it| it.to_string()));
+    cells.push(csv_text(&part.notes_text()));
+    cells
+}
+
+/// The percentage of these precincts that is in, and the code of their county.
 fn extra_cells(
     publication: &Publication,
     place: PlaceId<'_>,
@@ -169,19 +222,15 @@ fn extra_cells(
     let published_units = units.iter().filter(|(_, it)| it.report.figures().is_some());
     let [included, total] =
         [published_units.count(), units.len()].map(|it| u64::try_from(it).unwrap_or(u64::MAX));
-    let outcome = (place == PlaceId::STATE).then(|| publication.outcome_cells());
-    let [text, elected, passed, is_final] = outcome.unwrap_or_default();
+    let fips = publication.fips(place).unwrap_or_default().to_owned();
+    vec![percent_rounded_down(included, total), fips]
+}
+
+fn outcome_cells(publication: &Publication) -> Vec<String> {
+    let [text, elected, passed, is_final] = publication.outcome_cells();
     let [passed, is_final] =
         [passed, is_final].map(|it| it.replace("true", "Yes").replace("false", "No"));
-    let fips = publication.fips(place).unwrap_or_default().to_owned();
-    vec![
-        percent_rounded_down(included, total),
-        fips,
-        csv_text(&text),
-        csv_text(&elected),
-        passed,
-        is_final,
-    ]
+    vec![csv_text(&text), csv_text(&elected), passed, is_final]
 }
 
 /// The room's columns, then one column after the other for all groups. The figures that rank the groups come first.
@@ -222,7 +271,7 @@ fn area_row(
     publication: &Publication,
     rules: &ContestRules,
     columns: &[FigureColumn<'_>],
-    (name, place): (&str, PlaceId<'_>),
+    (label, place): ([String; 2], PlaceId<'_>),
     units: &[UnitWithRow<'_>],
 ) -> Vec<String> {
     let published_units = units.iter().filter(|(_, it)| it.report.figures().is_some());
@@ -257,16 +306,9 @@ fn area_row(
         .iter()
         .filter(|(_, it)| matches!(it.report, ShownReport::Withheld(_)));
     let note = note_on_sum(impossible.count(), withheld.count());
-    let level = if place == PlaceId::STATE {
-        "Total"
-    } else if place.level == Level::District {
-        "District"
-    } else {
-        "County"
-    };
     let counts = [published_units.clone().count(), units.len()].map(|count| count.to_string());
-    let first_cells = [level, &csv_name("County", name), "", ""].map(str::to_owned);
-    let cells = first_cells.into_iter().chain(counts).chain(figures);
+    let first_cells = label.into_iter().chain([String::new(), String::new()]);
+    let cells = first_cells.chain(counts).chain(figures);
     cells.chain([note]).collect()
 }
 
@@ -327,7 +369,7 @@ fn is_impossible(unit: &Unit, row: &UnitRow) -> bool {
 fn repeated_cells(publication: &Publication) -> impl Iterator<Item = String> {
     let status = match publication.mode {
         ElectionKind::Rehearsal => "Rehearsal: do not publish".to_owned(),
-        ElectionKind::Live => publication.official_status().to_string(),
+        ElectionKind::Live => publication.official.to_string(),
     };
     let contest = publication.rules.contest_heading();
     let title = csv_name("Election", &publication.title);
@@ -367,7 +409,7 @@ fn check_sums(
     }
     // It goes row by row, because the rows of a large state do not fit into the processor's cache.
     let mut expected = vec![0; columns.len()];
-    let reports = publication.precincts();
+    let reports = publication.unit_rows();
     for figures in reports.filter_map(|(_, row)| row.report.figures()) {
         for (sum, it) in expected.iter_mut().zip(&columns) {
             *sum += u128::from(figures.worksheet.number(it.column, it.group));

@@ -1,7 +1,7 @@
 //! Everything that is published at one size of the log, as plain facts. It is the only input of every format.
 //!
 //! The code that fills a [`Publication`] only copies; it decides nothing. Two rules apply, and
-//! [`crate::checked`] enforces them before anything is written: every unit of the roster has its row, and the
+//! [`crate::write_checked`] enforces them before anything is written: every unit of the roster has its row, and the
 //! results are the sums of the *released* units. If a sum included a withheld unit, anyone could compute its
 //! figures by subtracting the other units.
 
@@ -39,7 +39,7 @@ pub struct Publication {
     /// SHA-256 of the rule file in force.
     pub rules_hash: Hash,
     pub log_head: LogHead,
-    /// Counties and units in force.
+    /// Counties and units in force, without the test line.
     pub roster: Arc<Roster>,
     pub rules: ElectionRules,
     /// The groups that have withdrawn, ascending.
@@ -50,21 +50,15 @@ pub struct Publication {
     pub results: BTreeMap<Basis, Results>,
     /// National delegates, on every basis that has them, in the order of the rules.
     pub national_delegates: BTreeMap<Basis, Vec<NationalRow>>,
-    /// The certification by two publishers, if there is one.
-    pub certification: Option<Certified>,
+    /// By part, the national delegates that no row has because they are in doubt.
+    pub national_in_doubt: BTreeMap<String, Delegates>,
+    pub official: OfficialStatus,
+    /// When two publishers certified the results, according to themselves.
+    pub certified_at: Option<Moment>,
     /// The outcome of each contest. Under an embargo there is none.
     pub outcomes: Vec<Announcement>,
     /// The counties' FIPS codes, if they are those of one US state.
     pub county_map: Option<CountyMap>,
-}
-
-/// A certification of the results by two publishers.
-#[derive(Debug, Clone, Copy, PartialEq, Eq)]
-pub struct Certified {
-    /// When they signed it, according to themselves.
-    pub at: Moment,
-    /// Whether a figure, a name, the roster or a withdrawal has changed since.
-    pub is_corrected: bool,
 }
 
 #[derive(Debug, Clone, PartialEq, Eq)]
@@ -196,17 +190,9 @@ impl Figures {
 }
 
 impl Publication {
-    /// How official the results are. After a certification it reads every precinct.
-    pub fn official_status(&self) -> OfficialStatus {
-        let mut rows = self.precincts().map(|(_, row)| row.report.publish_state());
-        let is_corrected = self.certification.map(|it| it.is_corrected);
-        let is_any_withheld = is_corrected.is_some() && rows.any(|it| it == PublishState::Withheld);
-        OfficialStatus::new(is_corrected, is_any_withheld)
-    }
-
-    /// The same, as data files state it. They call results unofficial while a part of them is withheld.
-    pub(crate) fn file_status(&self) -> &'static str {
-        match self.official_status() {
+    /// How official the results are, as data files state it. They call results unofficial while a part of them is withheld.
+    pub(crate) const fn file_status(&self) -> &'static str {
+        match self.official {
             OfficialStatus::Withheld => OfficialStatus::Unofficial.as_str(),
             other @ (OfficialStatus::Unofficial
             | OfficialStatus::Certified
@@ -241,14 +227,7 @@ impl Publication {
 
     /// The units with their rows, ascending by id.
     pub(crate) fn unit_rows(&self) -> impl Iterator<Item = (&Unit, &UnitRow)> {
-        let rows = self.units.iter();
-        rows.filter_map(|row| Some((self.roster.unit(&row.unit)?, row)))
-    }
-
-    /// The same without the test line.
-    pub(crate) fn precincts(&self) -> impl Iterator<Item = (&Unit, &UnitRow)> {
-        let units = self.unit_rows();
-        units.filter(|(unit, _)| !self.roster.is_test_line(unit))
+        self.roster.units().zip(&self.units)
     }
 
     pub(crate) fn outcome(&self, rules: &SheetRules) -> Option<&Announcement> {

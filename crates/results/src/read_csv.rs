@@ -52,6 +52,7 @@ pub(crate) fn verify(
         let column = match (basis, group, column_id) {
             ("", "", "") if figure.is_empty() => continue,
             ("recomputed", "", "undecided") => Column::Field(Field::Undecided),
+            ("reported", "", "being_checked") => Column::Field(Field::BeingChecked),
             _ => Column::Cell(
                 Basis::parse(basis).ok_or_else(|| unexpected(basis))?,
                 ColumnId::parse(column_id).ok_or_else(|| unexpected(column_id))?,

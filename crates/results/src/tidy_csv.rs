@@ -8,10 +8,10 @@
 //! seq leaf leaf_hash       of a unit: version of its sheet, place in the log, hash of the leaf
 //! units reported verified  of an area: units of the roster, released ones, verified ones of these
 //! basis group set figure   reported, recomputed or verified; the group, or none for a number of the room; the
-//!                          column of the form, `sde` or `undecided`; the number
+//!                          column of the form, `sde`, `undecided`, or `being_checked` for national delegates; the number
 //! result_status certified_at   unofficial, certified, or corrected since; when two publishers certified: in every row
-//! precincts_total precincts_reported precincts_confirmed precincts_percent_reported   of an area, without the test line
-//! test_line fips_code      `true` for the test line; the code of a county, or of a unit's county
+//! precincts_total precincts_reported precincts_confirmed precincts_percent_reported   of an area
+//! test_line fips_code      always empty; the code of a county, or of a unit's county
 //! outcome_text outcome_elected outcome_passed outcome_final   in the rows of the state
 //! ```
 //!
@@ -76,13 +76,12 @@ type LabelledFigure<'a> = (Basis, &'a str, Cow<'a, str>, String);
 pub(crate) fn write(publication: &Publication) -> Result<Vec<u8>, csv::Error> {
     let mut table = crate::csv_table();
     let result_status = publication.file_status();
-    let certification = publication.certification;
     let base_row = |level, place| CsvRow {
         election: publication.election.as_str(),
         mode: publication.mode.as_str(),
         log_size: publication.log_head.size.get(),
         result_status,
-        certified_at: certification.map_or_default(|it| it.at.to_string()),
+        certified_at: publication.certified_at.map_or_default(|it| it.to_string()),
         level,
         place,
         ..CsvRow::default()
@@ -108,6 +107,11 @@ pub(crate) fn write(publication: &Publication) -> Result<Vec<u8>, csv::Error> {
             write_rows(&mut table, row, vec![figure])?;
         }
     }
+    for (part, seats) in &publication.national_in_doubt {
+        let count = seats.to_string();
+        let figure = (Basis::Reported, "", "being_checked".into(), count);
+        write_rows(&mut table, base_row("national", part), vec![figure])?;
+    }
     for (unit, unit_row) in publication.unit_rows() {
         let head = unit_row.report.head();
         let row = CsvRow {
@@ -120,7 +124,6 @@ pub(crate) fn write(publication: &Publication) -> Result<Vec<u8>, csv::Error> {
             seq: head.map(|head| head.seq),
             leaf: head.map(|head| head.leaf.get()),
             leaf_hash: head.map_or_default(|head| head.hash.to_hex()),
-            test_line: publication.roster.is_test_line(unit).then_some(true),
             fips_code: publication.fips(publication.county_or_pool_of(unit)),
             ..base_row(unit.kind.as_str(), unit.id.as_str())
         };
@@ -136,11 +139,10 @@ fn area_row<'a>(publication: &Publication, area: &Area<'a>, row: CsvRow<'a>) -> 
     let [outcome_text, outcome_elected, outcome_passed, outcome_final] =
         outcome.unwrap_or_default().map(|it| csv_text(&it));
     CsvRow {
-        precincts_total: Some(area.counts_without_test_line.units),
-        precincts_reported: Some(area.counts_without_test_line.reported),
-        precincts_confirmed: Some(area.counts_without_test_line.verified),
-        precincts_percent_reported: area.counts_without_test_line.percent_reporting(),
-        test_line: area.is_test_line().then_some(true),
+        precincts_total: Some(area.counts.units),
+        precincts_reported: Some(area.counts.reported),
+        precincts_confirmed: Some(area.counts.verified),
+        precincts_percent_reported: area.counts.percent_reporting(),
         fips_code: publication.fips(area.place),
         outcome_text,
         outcome_elected,

@@ -46,8 +46,7 @@ pub(crate) fn write(publication: &Publication) -> Result<Vec<u8>, csv::Error> {
     let header = header.chain(["result_status", "certified_at", "test_line", "fips_code"]);
     table.write_record(header.chain(Field::OUTCOME_FIELDS.map(Field::as_str)))?;
     let outcome = publication.outcome_cells().map(|it| csv_text(&it));
-    let certification = publication.certification;
-    let certified_at = certification.map_or_default(|it| it.at.to_string());
+    let certified_at = publication.certified_at.map_or_default(|it| it.to_string());
     let status = [publication.file_status().to_string(), certified_at];
     for (unit, row) in publication.unit_rows() {
         let figures = match row.report.figures() {
@@ -59,9 +58,9 @@ pub(crate) fn write(publication: &Publication) -> Result<Vec<u8>, csv::Error> {
         };
         let description = unit_description_cells(publication, unit, row);
         let cells = description.into_iter().chain(figures);
-        let test_line = publication.roster.is_test_line(unit).then_some("true");
         let fips = publication.fips(publication.county_or_pool_of(unit));
-        let location = [test_line, fips].map(|it| it.unwrap_or_default().to_owned());
+        // No file has the test line, so its column is empty.
+        let location = ["", fips.unwrap_or_default()].map(str::to_owned);
         let cells = cells.chain(status.clone()).chain(location);
         table.write_record(cells.chain(outcome.clone()))?;
     }

@@ -9,6 +9,7 @@ use axum::http::request::Parts;
 use caucus::{ContestHeading, ContestId, ElectionRules, UnitId};
 use ledger::{Fault, Tables, View};
 use proto::v1::ContestName;
+use results::Summary;
 
 use crate::front::problem::Problem;
 use crate::{Core, ReadError};
@@ -61,17 +62,26 @@ pub(crate) struct ContestNames {
 
 impl ContestNames {
     pub(crate) fn read<T: Tables>(view: &View<'_, T>) -> Result<Self, Fault> {
-        let mut names = Self::default();
         let rules = view.of_contest(None).shared_rules()?;
-        let contest_rules = rules.iter().flat_map(|rules| rules.contests_in_order());
+        Ok(rules.map_or_default(|rules| Self::new(&rules, view.contest())))
+    }
+
+    pub(crate) fn of(summary: &Summary) -> Self {
+        let heading = summary.rules.contest_heading();
+        Self::new(&summary.state.whole_rules, heading.map(|it| it.id))
+    }
+
+    fn new(rules: &ElectionRules, current: Option<ContestId>) -> Self {
+        let mut names = Self::default();
+        let contest_rules = rules.contests_in_order();
         for contest in contest_rules.filter_map(|it| it.contest_heading()) {
-            if Some(contest.id) == view.contest() {
+            if Some(contest.id) == current {
                 names.current = encode_name(contest);
             } else {
                 names.others.push(encode_name(contest));
             }
         }
-        Ok(names)
+        names
     }
 }
 

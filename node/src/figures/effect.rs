@@ -18,7 +18,7 @@ use proto::v1::{
 };
 use receipt::Leaf;
 use receipt::leaf::{Decision, Enrol, Gate, Role, Scope, TotalsRef, YesNo};
-use results::{Summary, Visibility};
+use results::{ElectionResult, Summary, Visibility};
 use tlog::{LeafIndex, SignatureLine, SignedNote, UnixSeconds, sha256};
 
 use super::{early_reports, summary};
@@ -131,6 +131,9 @@ fn compute<T: Tables>(
     if let Some(recorded_leaf) = view.leaf_by_text(&sha256(leaf.text().as_bytes()))? {
         effect.recorded = true;
         list_units(&mut effect, &leaf, Some(recorded_leaf.index), &view, &view)?;
+        if let Leaf::Ruling(_) = leaf {
+            effect.summaries = summaries(&view, &leaf, Visibility::Everything)?;
+        }
     } else if names_listed_person {
         effect.refusal = Refusal::PrivateData.to_string();
         details.refusal = Some(Refusal::PrivateData);
@@ -239,18 +242,19 @@ fn preview<T: Tables>(
             | Leaf::Submission(_) = leaf
                 && let Some(unit) = leaf.unit()
             {
-                totals::compare(effect, unit, &view, &after)?;
+                let results = both_results(Visibility::Everything, &view, &after)?;
+                if let Some((results, unit_view)) = results.zip(after.unit(unit)?) {
+                    totals::compare(effect, &unit_view.unit, &results);
+                }
                 details = PreviewDetails::compare_unit(unit, &view, &after)?;
                 let broken_rules = details.broken_rules.iter();
                 effect.broken_rules = broken_rules.map(Finding::for_headquarters).collect();
-            } else if release_decision(leaf).is_some() {
-                totals::add_contests(effect, Visibility::Released, &view, &after)?;
-            } else if matches!(leaf, Leaf::Close(close) if close.certified_totals().is_none()) {
-                totals::add_contests(effect, Visibility::Everything, &view, &after)?;
+            } else if let Some(visibility) = totals_to_show(leaf)
+                && let Some(results) = both_results(visibility, &view, &after)?
+            {
+                totals::add_contests(effect, &results);
             } else if let Some(visibility) = outcomes_to_show(leaf, &view)? {
-                let summaries = Summary::of_contests(&after, visibility)?;
-                let encoded = summaries.iter().map(|it| summary::encode(&after, it));
-                effect.summaries = encoded.collect::<Result<_, _>>()?;
+                effect.summaries = summaries(&after, leaf, visibility)?;
             }
         }
         Preview::Refused(refusal) => {
@@ -262,12 +266,47 @@ fn preview<T: Tables>(
     Ok(details)
 }
 
-/// A certification shows all outcomes. After it, a withdrawal or a stolen key can change one without any figure.
+/// The outcome of a ruling's contest, and for other acts those of all contests.
+fn summaries<T: Tables>(
+    view: &View<'_, T>,
+    leaf: &Leaf,
+    visibility: Visibility,
+) -> Result<Vec<proto::v1::Summary>, Fault> {
+    let contest = if let Leaf::Ruling(ruling) = leaf {
+        ruling.contest
+    } else {
+        None
+    };
+    let result = ElectionResult::read(&view.of_contest(contest), visibility)?;
+    let contests = result.iter().flat_map(ElectionResult::contests);
+    Ok(contests.map(|it| summary::of_contest(it)).collect())
+}
+
+/// The results before and after an act.
+fn both_results<B: Tables, A: Tables>(
+    visibility: Visibility,
+    before: &View<'_, B>,
+    after: &View<'_, A>,
+) -> Result<Option<[ElectionResult; 2]>, Fault> {
+    let before = ElectionResult::read(before, visibility)?;
+    Ok(before
+        .zip(ElectionResult::read(after, visibility)?)
+        .map(Into::into))
+}
+
+/// A publication and a hold show the published totals, and a close all.
+fn totals_to_show(leaf: &Leaf) -> Option<Visibility> {
+    let is_close = matches!(leaf, Leaf::Close(close) if close.certified_totals().is_none());
+    let published = release_decision(leaf).map(|_| Visibility::Released);
+    published.or_else(|| is_close.then_some(Visibility::Everything))
+}
+
+/// A certification and a ruling show all outcomes. After it, a withdrawal or a stolen key can change one without any figure.
 fn outcomes_to_show<T: Tables>(
     leaf: &Leaf,
     view: &View<'_, T>,
 ) -> Result<Option<Visibility>, Fault> {
-    if certified_totals(leaf).is_some() {
+    if certified_totals(leaf).is_some() || matches!(leaf, Leaf::Ruling(_)) {
         return Ok(Some(Visibility::Everything));
     }
     let can_change =
@@ -291,28 +330,35 @@ fn cached_night_state<T: Tables>(tables: &T) -> Result<NightState, Fault> {
 }
 
 fn night_state<T: Tables>(view: &View<'_, T>) -> Result<NightState, Fault> {
-    let roster = view.shared_roster()?;
-    let units = roster
-        .as_ref()
-        .map(|it| results::precinct_summaries(view, it));
-    let units = units.transpose()?.unwrap_or_default();
-    let summary = Summary::from_precincts(view, Visibility::Released, &units)?;
-    let count_with = |standing| to_u64(units.iter().filter(|it| it.standing == standing).count());
-    let certification = match view.certification()? {
+    let Some(summary) = Summary::read(view, Visibility::Released)? else {
+        let certification = "none".to_owned();
+        return Ok(NightState {
+            certification,
+            ..NightState::default()
+        });
+    };
+    let count_with = |standing| {
+        to_u64(
+            summary
+                .precincts()
+                .filter(|it| it.standing == standing)
+                .count(),
+        )
+    };
+    let progress = summary.progress;
+    let certification = match summary.state.certification {
         None => "none",
         Some(certification) if certification.has_changed_since => "corrected",
         Some(_) => "certified",
     };
     let state = NightState {
-        units: to_u64(units.len()),
-        reported: to_u64(units.len()).saturating_sub(count_with(Standing::NotReported)),
+        units: progress.units,
+        reported: progress.units.saturating_sub(progress.not_reported),
         verified: count_with(Standing::Confirmed),
-        published: summary
-            .as_ref()
-            .map_or(0, |it| it.progress().included_count()),
-        official: (summary.map_or_default(|it| it.official_status().as_str().to_owned())),
+        published: progress.included_count(),
+        official: summary.official.as_str().to_owned(),
         under_review: count_with(Standing::UnderReview),
-        embargoed: view.is_embargoed()?,
+        embargoed: summary.state.is_embargoed,
         closed: view.first_close()?.is_some(),
         shows_reports: view.gate(&Scope::All)?.release == Release::Released,
         certification: certification.to_owned(),

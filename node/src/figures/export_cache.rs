@@ -12,7 +12,8 @@ use caucus::ContestId;
 use ledger::{Fault, LeafChange, Tables, View};
 use parking_lot::Mutex;
 use proto::v1::FeedPage;
-use results::{Download, DownloadFault, Issuer, Moment, Publication, PublicationInfo};
+use replica::rocks::TablesSnapshot;
+use results::{Download, DownloadFault, Issuer, Moment, Publication, PublicationInfo, Visibility};
 use tlog::LeafIndex;
 
 use crate::figures::CompressedBytes;
@@ -201,7 +202,7 @@ fn filter_by_contest<T: Tables>(
 }
 
 impl ExportSet {
-    fn read<T: Tables>(core: &Core, view: &View<'_, T>) -> Result<Option<Self>, Fault> {
+    fn read(core: &Core, view: &View<'_, TablesSnapshot<'_>>) -> Result<Option<Self>, Fault> {
         let contests = ContestNames::read(view)?;
         Ok(publication(core, view)?.map(|publication| Self {
             publication,
@@ -223,8 +224,12 @@ impl ExportSet {
     }
 }
 
-fn publication<T: Tables>(core: &Core, view: &View<'_, T>) -> Result<Option<Publication>, Fault> {
-    let Some(active) = core.manifests.current(view)? else {
+fn publication(
+    core: &Core,
+    view: &View<'_, TablesSnapshot<'_>>,
+) -> Result<Option<Publication>, Fault> {
+    let result = core.api.result.read(view, Visibility::Released)?;
+    let Some((active, result)) = core.manifests.current(view)?.zip(result) else {
         return Ok(None);
     };
     let Some(generated_at) = Moment::from_unix(core.clock.seconds().get()) else {
@@ -242,7 +247,7 @@ fn publication<T: Tables>(core: &Core, view: &View<'_, T>) -> Result<Option<Publ
         abbreviation: or_election_id(&config.abbreviation),
         state: match &config.state {
             Some(state) => state.clone(),
-            None => view.rules()?.map_or_default(|it| it.title().to_owned()),
+            None => result.rules.title().to_owned(),
         },
     };
     let info = PublicationInfo {
@@ -251,7 +256,11 @@ fn publication<T: Tables>(core: &Core, view: &View<'_, T>) -> Result<Option<Publ
         generated_at,
         build: format!("tally {}", files::VERSION),
     };
-    Publication::of(view, info)
+    Ok(Some(Publication::new(
+        &result,
+        result.read_rows(view)?,
+        info,
+    )))
 }
 
 /// There is no manifest yet, or the clock's date is out of range.

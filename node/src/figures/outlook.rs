@@ -3,12 +3,12 @@
 
 use std::collections::BTreeMap;
 
-use caucus::{
-    Decision, OpenReason, Outlook, OutlookArea, Rival, Roster, SheetRules, UnitId, UnitInput,
-};
+use caucus::{Decision, OpenReason, Outlook, OutlookArea, Rival, Roster, SheetRules, UnitId};
 use ledger::{Fault, Tables, View};
 use proto::v1;
-use results::{OpenPrecincts, Summary, Visibility, current_sheet};
+use results::{
+    ContestOutlook, ContestResult, DelegatePart, ElectionResult, OpenPrecincts, Visibility,
+};
 
 use super::contest::ContestNames;
 use super::{SDE_DECIMALS, summary};
@@ -20,75 +20,72 @@ pub(crate) enum OpenUnitFilter {
     UnderReview,
 }
 
-/// The outlook of the view's contest for every area, each with at most `limit` units.
+/// The outlook of one contest's `result` for every area, each with at most `limit` units. `view` shows that contest.
 pub(crate) fn read<T: Tables>(
     view: &View<'_, T>,
-    visibility: Visibility,
-    filter: OpenUnitFilter,
-    limit: usize,
+    result: Option<&ElectionResult>,
+    (filter, limit): (OpenUnitFilter, usize),
 ) -> Result<v1::Outlook, Fault> {
-    let ContestNames { current, others } = ContestNames::read(view)?;
-    let mut answer = v1::Outlook {
+    let Some(contest) = result.and_then(ElectionResult::only_contest) else {
+        return Ok(v1::Outlook::default());
+    };
+    Ok(encode(
+        contest,
+        contest.read_outlook(view, limit)?,
+        (filter, limit),
+    ))
+}
+
+fn encode(
+    contest: &ContestResult,
+    outlook: ContestOutlook,
+    listed: (OpenUnitFilter, usize),
+) -> v1::Outlook {
+    let ContestNames { current, others } = ContestNames::of(contest);
+    let areas = outlook.areas.iter();
+    let areas = areas.map(|it| encode_area(it, contest, listed, &outlook.open_precincts));
+    let records = outlook
+        .contrary_records
+        .into_iter()
+        .map(|it| v1::ContraryRecord {
+            unit: it.unit.id.to_string(),
+            name: it.unit.name,
+            leaf_index: it.leaf.get(),
+            description: it.kind.to_string(),
+        });
+    v1::Outlook {
         contest: current.id,
         contest_name: current.name,
         other_contests: others,
-        tree_size: view.tree_size()?.get(),
-        unreleased: visibility == Visibility::Everything,
-        ..v1::Outlook::default()
-    };
-    let (Some(roster), Some(summary)) = (view.shared_roster()?, Summary::read(view, visibility)?)
-    else {
-        return Ok(answer);
-    };
-    let mut sheets = Vec::with_capacity(roster.unit_count());
-    for unit in roster.real_units() {
-        sheets.push((unit, current_sheet(view, &unit.id, summary.rules())?));
+        tree_size: contest.state.log_head.size.get(),
+        unreleased: contest.state.visibility == Visibility::Everything,
+        linearizable: false,
+        contests: areas.collect(),
+        outcomes: Vec::from_iter(summary::outcome(contest)),
+        contrary_records: records.collect(),
+        delegates: contest.delegate_parts().iter().map(encode_part).collect(),
     }
-    let open_units = OpenPrecincts::read(view, &summary)?;
-    let units = sheets.iter().map(|(unit, sheet)| UnitInput {
-        unit,
-        worksheet: sheet.as_ref(),
-        open_reason: None,
-    });
-    let outlooks = open_units.outlooks(&summary, units)?;
-    let areas = outlooks
-        .iter()
-        .map(|it| encode_area(it, &summary, &roster, (filter, limit), &open_units));
-    answer.contests = areas.collect();
-    answer.outcomes.extend(summary::outcome(view, &summary)?);
-    answer.contrary_records = contrary_records(view, &open_units, limit)?;
-    Ok(answer)
 }
 
-pub(crate) fn outcomes<T: Tables>(
-    view: &View<'_, T>,
-    visibility: Visibility,
-) -> Result<Vec<v1::Outcome>, Fault> {
-    let summaries = Summary::of_contests(view, visibility)?;
-    let outcomes = summaries.iter().map(|it| summary::outcome(view, it));
-    outcomes.filter_map(Result::transpose).collect()
-}
-
-/// At most `limit` records that are not settled. A precinct that is not shown has none.
-fn contrary_records<T: Tables>(
-    view: &View<'_, T>,
-    open_units: &OpenPrecincts,
-    limit: usize,
-) -> Result<Vec<v1::ContraryRecord>, Fault> {
-    let mut records = Vec::new();
-    for input in open_units.unit_inputs() {
-        if records.len() < limit && input.open_reason != Some(OpenReason::Unpublished) {
-            records.extend(view.open_records_of(input.unit)?);
-        }
-    }
-    records.truncate(limit);
-    let records = records.into_iter().map(|it| v1::ContraryRecord {
-        unit: it.unit.id.to_string(),
-        name: it.unit.name,
-        leaf_index: it.leaf.get(),
-        description: it.kind.to_string(),
+fn encode_part(part: &DelegatePart) -> v1::DelegatePart {
+    let lines = part.lines.iter().cloned().map(|it| v1::DelegateLine {
+        group: it.group,
+        name: it.name,
+        total: it.total,
+        share: it.share.unwrap_or_default(),
+        quota: it.quota.unwrap_or_default(),
+        delegates: it.delegates,
     });
-    Ok(records.collect())
+    v1::DelegatePart {
+        part: part.part.to_string(),
+        name: part.part.name(),
+        seats: part.seats,
+        lines: lines.collect(),
+        open: part.open,
+        being_checked: part.being_checked,
+        votes_to_move: part.votes_to_move,
+        notes: part.notes_text(),
+    }
 }
 
 /// Screens print these numbers beside the progress. So a precinct that is missing or under review counts even if it
@@ -133,22 +130,22 @@ fn open_reason_label(unit: &UnitId, kind: OpenReason, open_units: &OpenPrecincts
 
 fn encode_area(
     outlook: &Outlook,
-    summary: &Summary,
-    roster: &Roster,
+    contest: &ContestResult,
     (filter, limit): (OpenUnitFilter, usize),
     open_units: &OpenPrecincts,
 ) -> v1::ContestOutlook {
-    let rules = summary.rules();
+    let rules = &contest.rules;
+    let roster = &contest.roster;
     let (id, name, ranking) = match &outlook.area {
-        OutlookArea::Statewide => {
-            let heading = rules.contest_heading();
-            let name = heading.map_or_else(|| rules.title(), |it| &it.name);
-            ("state".to_owned(), name.to_owned(), summary.ranking())
-        }
+        OutlookArea::Statewide => (
+            "state".to_owned(),
+            contest.name().to_owned(),
+            contest.ranking().cloned(),
+        ),
         OutlookArea::District(district) => (
             district.to_string(),
             format!("Congressional district {district}"),
-            summary.district_ranking(district),
+            contest.district_ranking(district),
         ),
     };
     // Votes are whole numbers.
@@ -223,18 +220,11 @@ mod tests {
             state.absorb(changes);
         }
         let view = View::new(&state);
-        let summary = Summary::read(&view, Visibility::Everything)
-            .unwrap()
-            .unwrap();
-        let outlook = read(
-            &view,
-            Visibility::Everything,
-            OpenUnitFilter::UnderReview,
-            usize::MAX,
-        )
-        .unwrap();
+        let result = ElectionResult::read(&view, Visibility::Everything).unwrap();
+        let listed = (OpenUnitFilter::UnderReview, usize::MAX);
+        let outlook = read(&view, result.as_ref(), listed).unwrap();
         let statewide = &outlook.contests[0];
-        let progress = summary.progress();
+        let progress = result.unwrap().progress;
         assert_eq!(statewide.questions["held"], progress.under_review);
         assert_eq!(statewide.questions["silent"], progress.not_reported);
         let listed_count = u64::try_from(statewide.units.len()).unwrap();

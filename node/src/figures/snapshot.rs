@@ -1,112 +1,51 @@
 //! The results of a night as a message, with the figures on every basis.
 
-use std::collections::BTreeMap;
+use std::collections::{BTreeMap, BTreeSet};
 
-use bytes::Bytes;
 use caucus::{
-    Basis, ColumnId, DistrictId, NationalDelegates, Ranking, ResultRow, Results, Standing, UnitKind,
+    Basis, ColumnId, DistrictId, NationalDelegates, Part, Ranking, ResultRow, Results, SheetRules,
+    Standing, UnitKind,
 };
-use ledger::{Coverage, Fault, Release, Tables, UnitSummary, View};
+use ledger::{Fault, Release, Tables, View};
 use proto::v1::{AreaResult, Certification, GroupResult, NationalResult, ResultsSnapshot};
-use results::{Night, Summary, Visibility};
+use receipt::ElectionKind;
+use replica::rocks::TablesSnapshot;
+use results::{ElectionResult, PrecinctRow, PrecinctState, Visibility};
 
 use super::contest::ContestNames;
 use super::{Detail, rows, summary, unit};
 use crate::Core;
 
 /// The results of the view's contest at the requested level of detail. A whole view gives the rows of all contests.
-pub(crate) fn read<T: Tables>(
+pub(crate) fn read(
     core: &Core,
-    view: &View<'_, T>,
+    view: &View<'_, TablesSnapshot<'_>>,
     detail: Detail,
     visibility: Visibility,
 ) -> Result<ResultsSnapshot, Fault> {
-    let size = view.tree_size()?;
-    let active = core.manifests.at_size(view, size)?;
-    let night = Night::read(view, visibility, detail == Detail::Units)?;
-    let ContestNames { current, others } = ContestNames::read(view)?;
-    let mut units = Vec::new();
-    let mut summary = None;
-    let has_areas = detail != Detail::Statewide;
-    if let Some(night) = &night
-        && (has_areas || has_national_rule(night))
-    {
-        units = results::precinct_summaries(view, &night.roster)?;
-        summary = Summary::from_precincts(view, visibility, &units)?;
+    let result = core.api.result.read(view, visibility)?;
+    of_result(core, view, result.as_ref(), (detail, visibility))
+}
+
+/// As [`read`], with the `result` of this view. Without one there is no election yet.
+pub(crate) fn of_result<T: Tables>(
+    core: &Core,
+    view: &View<'_, T>,
+    result: Option<&ElectionResult>,
+    (detail, visibility): (Detail, Visibility),
+) -> Result<ResultsSnapshot, Fault> {
+    let mut snapshot = result.map_or_default(|it| encode(it, detail));
+    if let Some(result) = result.filter(|_| detail == Detail::Units) {
+        add_units(&mut snapshot, result, &result.read_rows(view)?);
     }
-    let national = summary.as_ref().and_then(Summary::national_delegates);
-    let summary = summary.filter(|_| has_areas);
-    let encoded_summary = summary.as_ref().map(|it| summary::encode(view, it));
-    let encoded_summary = encoded_summary.transpose()?;
-    let withdrawn = view.withdrawn_groups()?;
-    let figures = night
-        .as_ref()
-        .map(|night| encode(night, summary.as_ref(), national.as_ref()));
-    let mut snapshot = ResultsSnapshot {
-        summary: encoded_summary,
-        contest: current.id,
-        contest_name: current.name,
-        other_contests: others,
-        withdrawn: withdrawn.iter().map(ToString::to_string).collect(),
+    Ok(ResultsSnapshot {
         election: core.whoami.election.clone(),
-        rehearsal: active.as_ref().is_some_and(|active| active.is_rehearsal()),
-        tree_size: size.get(),
-        root: view.root()?.as_bytes().to_vec().into(),
         node: core.whoami.id.clone(),
-        embargoed: match visibility {
-            Visibility::Released => view.awaits_first_publication()?,
-            Visibility::Everything => view.is_embargoed()?,
-        },
+        tree_size: view.tree_size()?.get(),
+        root: view.root()?.as_bytes().to_vec().into(),
         unreleased: visibility == Visibility::Everything,
-        rules_hash: match (&night, &active) {
-            (Some(night), Some(active))
-                if night.rules.form().column(ColumnId::ATTENDEES).is_none() =>
-            {
-                active.manifest.rules_hash.as_bytes().to_vec().into()
-            }
-            _ => Bytes::new(),
-        },
-        ..figures.unwrap_or_default()
-    };
-    if let Some(night) = night.as_ref().filter(|_| summary.is_some()) {
-        count_doubtful(&mut snapshot, night, &units);
-    }
-    Ok(snapshot)
-}
-
-fn has_national_rule(night: &Night) -> bool {
-    let contest = night.rules.only_contest();
-    contest.is_some_and(|it| it.national_rule().is_some())
-}
-
-/// Counts for each area its units under review, and those in its sums whose figures cannot be right.
-fn count_doubtful(snapshot: &mut ResultsSnapshot, night: &Night, units: &[UnitSummary<'_>]) {
-    let mut total_impossible = 0;
-    for unit_summary in units {
-        let is_shown =
-            night.visibility == Visibility::Everything || unit_summary.release == Release::Released;
-        let impossible = u64::from(unit_summary.is_impossible && is_shown);
-        let under_review = u64::from(unit_summary.standing == Standing::UnderReview);
-        if impossible + under_review == 0 {
-            continue;
-        }
-        total_impossible += impossible;
-        let kind = &unit_summary.unit.kind;
-        let areas = match kind {
-            UnitKind::Precinct { .. } => &mut snapshot.counties,
-            UnitKind::Satellite { .. } => &mut snapshot.pools,
-        };
-        let district = night.roster.district_of(&night.rules, unit_summary.unit);
-        let district = district.map(DistrictId::as_str);
-        let area_id = night.roster.area_of(unit_summary.unit);
-        let own_areas = areas.iter_mut().filter(|area| area.id == area_id);
-        let districts = snapshot.districts.iter_mut();
-        for area in own_areas.chain(districts.filter(|area| Some(area.id.as_str()) == district)) {
-            area.units_held += under_review;
-            area.units_impossible += impossible;
-        }
-    }
-    snapshot.units_impossible = Some(total_impossible);
+        ..snapshot
+    })
 }
 
 /// The time since a leader last confirmed this node's state, in milliseconds; zero on the leader.
@@ -124,39 +63,53 @@ pub(crate) fn confirmed_ms_ago(core: &Core) -> u64 {
     now.saturating_sub(log_time.map_or(0, ledger::UnixMillis::get))
 }
 
-/// The figures of a night as a message. With a summary it has the areas too.
-fn encode(
-    night: &Night,
-    summary: Option<&Summary>,
-    national: Option<&NationalDelegates>,
-) -> ResultsSnapshot {
-    let rules = &night.rules;
-    let total = encode_area(night, ("", ""), Coverage::default(), None, |results| {
-        Some(&results.statewide)
-    });
-    let national_results = national.map(|it| encode_national(rules, it));
-    let first_results = rules.first_results_time().map(ToString::to_string);
+pub(super) fn encode(result: &ElectionResult, detail: Detail) -> ResultsSnapshot {
+    let state = &result.state;
+    let rules = &result.rules;
+    let contest = result.only_contest();
+    let sums = Basis::ALL.map(|basis| result.sums(basis));
+    let sums = sums.each_ref().map(AsRef::as_ref);
+    let mut total = encode_area(rules, ("", ""), sums, None, |it| Some(&it.statewide));
+    result
+        .precincts()
+        .for_each(|it| count_precinct(&mut total, &it));
+    let is_confirmed = |it: &PrecinctState<'_>| {
+        it.standing == Standing::Confirmed && it.release == Release::Released
+    };
+    let national = contest.and_then(|it| it.ranking()?.delegates());
+    let count_rule = contest.and_then(|it| it.contest_rules.delegate_rule_of_count());
+    let given = national.map_or_default(NationalDelegates::given_seats);
+    let ContestNames { current, others } = ContestNames::of(result);
+    let has_own_form = rules.form().column(ColumnId::ATTENDEES).is_none();
+    let rules_hash = has_own_form.then_some(state.rules_hash);
     let mut snapshot = ResultsSnapshot {
-        units_total: u64::try_from(night.roster.unit_count()).unwrap_or(u64::MAX),
-        units_reported: night.counts.reported,
-        units_held: night.counts.held,
-        units_verified: night.counts.verified,
-        units_disputed: night.counts.disputed,
-        units_released: night.released_count(),
-        units_released_verified: night.released_verified_count,
+        contest: current.id,
+        contest_name: current.name,
+        other_contests: others,
+        withdrawn: result.withdrawn.iter().map(ToString::to_string).collect(),
+        rehearsal: state.kind == ElectionKind::Rehearsal,
+        embargoed: match state.visibility {
+            Visibility::Released => state.awaits_first_publication,
+            Visibility::Everything => state.is_embargoed,
+        },
+        rules_hash: rules_hash.map_or_default(|it| it.as_bytes().to_vec().into()),
+        units_total: total.units_total,
+        units_reported: total.units_reported,
+        units_held: total.units_held,
+        units_verified: total.units_verified,
+        units_disputed: result.disputed_count,
+        units_released: total.units_released,
+        units_released_verified: result.precincts().filter(is_confirmed).map(|_| 1).sum(),
         statewide: total.groups,
         recomputed: total.recomputed,
         verified: total.verified,
-        national: national_results.unwrap_or_default(),
-        national_open: rules
-            .only_contest()
-            .and_then(|it| it.delegate_rule_of_count())
-            .map(|rule| {
-                let open = national.map_or_else(|| rule.total(), NationalDelegates::open_seats);
-                open.get()
-            }),
-        first_results: first_results.unwrap_or_default(),
-        certification: night.certification.map(|certification| Certification {
+        national: national.map_or_default(|it| encode_national(rules, it)),
+        national_open: count_rule.map(|it| it.total().get().saturating_sub(given.get())),
+        national_being_checked: national.map_or(0, |it| it.seats_in_doubt().get()),
+        first_results: rules
+            .first_results_time()
+            .map_or_default(ToString::to_string),
+        certification: state.certification.map(|certification| Certification {
             leaf_index: certification.leaf.get(),
             totals_leaf: certification.totals_leaf.get(),
             time: certification.signed_at.get(),
@@ -164,118 +117,145 @@ fn encode(
         }),
         ..ResultsSnapshot::default()
     };
-    if let Some(summary) = summary {
-        add_areas(night, summary, &mut snapshot);
+    if detail != Detail::Statewide {
+        snapshot.summary =
+            Some(contest.map_or_else(|| summary::without_ranking(result), summary::of_contest));
+        snapshot.units_impossible = Some(total.units_impossible);
+        add_areas(&mut snapshot, result, sums);
     }
-    let units = night.units.iter().flatten();
-    let reported = units.filter(|unit| unit.row.report.head().is_some());
-    let rows = reported.filter_map(|night_unit| {
-        let unit = night.roster.unit(&night_unit.row.unit)?;
-        Some(unit::encode_result(unit, night_unit, rules))
-    });
-    snapshot.units.extend(rows);
     snapshot
 }
 
-/// One area: its rows on each basis, and how many of its units have reported.
+/// One area's rows on each basis, before its precincts are counted.
 fn encode_area(
-    night: &Night,
+    rules: &SheetRules,
     (id, name): (&str, &str),
-    coverage: Coverage,
+    [reported, recomputed, verified]: [&Results; 3],
     ranking: Option<Ranking>,
     rows: impl Fn(&Results) -> Option<&Vec<ResultRow>>,
 ) -> AreaResult {
-    let rows_for_basis = |basis| -> Vec<GroupResult> {
-        if basis == Basis::Recomputed && night.rules.award().is_none() {
-            return Vec::new();
-        }
-        let rows = night.results_on(basis).and_then(&rows);
-        rows.map_or_default(|rows| rows::encode_area(&night.rules, rows))
-    };
-    let groups = rows_for_basis(Basis::Reported);
+    let encode =
+        |sums| -> Vec<GroupResult> { rows(sums).map_or_default(|it| rows::encode_area(rules, it)) };
+    let groups = encode(reported);
     let ranking = ranking.filter(|_| !groups.is_empty());
     AreaResult {
         id: id.to_owned(),
         name: name.to_owned(),
-        units_total: coverage.units,
-        units_reported: coverage.reported,
-        units_verified: coverage.verified,
-        units_released: coverage.released,
-        ranking: ranking.map(|it| summary::ranking(&night.rules, &it)),
+        ranking: ranking.map(|it| summary::ranking(rules, &it)),
         groups,
-        recomputed: rows_for_basis(Basis::Recomputed),
-        verified: rows_for_basis(Basis::Verified),
+        recomputed: rules.award().map_or_default(|_| encode(recomputed)),
+        verified: encode(verified),
         ..AreaResult::default()
     }
 }
 
+fn count_precinct(area: &mut AreaResult, precinct: &PrecinctState<'_>) {
+    let has_reported = precinct.has_reported();
+    area.units_total += 1;
+    area.units_reported += u64::from(has_reported);
+    area.units_released += u64::from(has_reported && precinct.release == Release::Released);
+    area.units_verified += u64::from(precinct.standing == Standing::Confirmed);
+    area.units_held += u64::from(precinct.standing == Standing::UnderReview);
+    area.units_impossible += u64::from(precinct.is_impossible);
+}
+
 /// Every county, pool and district.
-fn add_areas(night: &Night, summary: &Summary, snapshot: &mut ResultsSnapshot) {
-    let mut districts: BTreeMap<&DistrictId, Coverage> = BTreeMap::new();
-    let mut add_coverage = |district, coverage: Coverage| {
-        if let Some(district) = district {
-            districts.entry(district).or_default().add(coverage);
-        }
-    };
-    for county in night.roster.counties() {
-        let mut coverage = Coverage::default();
-        for section in night.roster.sections_of(&county.id) {
-            let of_section = night.section_coverage.get(&section.id);
-            let of_section = of_section.copied().unwrap_or_default();
-            add_coverage(section.district.as_ref(), of_section);
-            coverage.add(of_section);
-        }
+fn add_areas(snapshot: &mut ResultsSnapshot, result: &ElectionResult, sums: [&Results; 3]) {
+    let rules = &result.rules;
+    let roster = &result.roster;
+    let contest = result.only_contest();
+    let counties = roster.counties().map(|county| {
         let label = (county.id.as_str(), county.name.as_str());
-        let ranking = summary.county_ranking(&county.id);
-        let area = encode_area(night, label, coverage, ranking, |results| {
-            results.counties.get(&county.id)
-        });
-        let withhold_reason = night.withheld_counties.get(&county.id);
-        snapshot.counties.push(AreaResult {
-            withheld_because: withhold_reason.map_or_default(ToString::to_string),
-            test_line: night.roster.is_test_county(county),
-            ..area
-        });
-    }
-    for pool in night.rules.pools() {
-        let coverage = night.pool_coverage.get(&pool.id);
-        let coverage = coverage.copied().unwrap_or_default();
-        add_coverage(pool.district.as_ref(), coverage);
+        let ranking = contest.and_then(|it| it.county_ranking(&county.id));
+        let reason = result.state.withheld_counties.get(&county.id);
+        let area = AreaResult {
+            withheld_because: reason.map_or_default(ToString::to_string),
+            test_line: roster.is_test_county(county),
+            ..encode_area(rules, label, sums, ranking, |it| {
+                it.counties.get(&county.id)
+            })
+        };
+        (county.id.as_str(), area)
+    });
+    let pools = rules.pools().iter().map(|pool| {
         let label = (pool.id.as_str(), pool.name.as_str());
-        let ranking = summary.pool_ranking(&pool.id);
-        let area = encode_area(night, label, coverage, ranking, |results| {
-            results.pools.get(&pool.id)
-        });
-        snapshot.pools.push(area);
-    }
-    for (id, coverage) in districts {
+        let ranking = contest.and_then(|it| it.pool_ranking(&pool.id));
+        (
+            pool.id.as_str(),
+            encode_area(rules, label, sums, ranking, |it| it.pools.get(&pool.id)),
+        )
+    });
+    let districts = roster.sections().filter_map(|it| it.district.as_ref());
+    let districts = districts.chain(rules.pools().iter().filter_map(|it| it.district.as_ref()));
+    let districts = BTreeSet::from_iter(districts).into_iter().map(|id| {
         let name = format!("Congressional district {id}");
-        let label = (id.as_str(), name.as_str());
-        let ranking = summary.district_ranking(id);
-        let area = encode_area(night, label, coverage, ranking, |results| {
-            results.districts.get(id)
-        });
-        snapshot.districts.push(area);
+        let ranking = contest.and_then(|it| it.district_ranking(id));
+        (
+            id,
+            encode_area(rules, (id.as_str(), &name), sums, ranking, |it| {
+                it.districts.get(id)
+            }),
+        )
+    });
+    let mut counties: BTreeMap<&str, AreaResult> = counties.collect();
+    let mut pools: BTreeMap<&str, AreaResult> = pools.collect();
+    let mut districts: BTreeMap<&DistrictId, AreaResult> = districts.collect();
+    for precinct in result.precincts() {
+        let areas = match precinct.unit.kind {
+            UnitKind::Precinct { .. } => &mut counties,
+            UnitKind::Satellite { .. } => &mut pools,
+        };
+        let area = areas.get_mut(roster.area_of(precinct.unit));
+        let district = roster
+            .district_of(rules, precinct.unit)
+            .and_then(|id| districts.get_mut(id));
+        area.into_iter()
+            .chain(district)
+            .for_each(|it| count_precinct(it, &precinct));
     }
+    snapshot.counties = counties.into_values().collect();
+    snapshot.pools = pools.into_values().collect();
+    snapshot.districts = districts.into_values().collect();
+}
+
+/// Every unit that has reported, and what else a reader needs to work the outcomes out again.
+pub(super) fn add_units(
+    snapshot: &mut ResultsSnapshot,
+    result: &ElectionResult,
+    rows: &[PrecinctRow],
+) {
+    for (unit, row) in result.roster.units().zip(rows) {
+        if row.row.report.head().is_some() {
+            snapshot
+                .units
+                .push(unit::encode_result(unit, row, &result.rules));
+        }
+        if let (UnitKind::Satellite { pool }, Some(people)) = (&unit.kind, row.pool_attendees) {
+            snapshot
+                .pool_attendees
+                .insert(pool.to_string(), people.get());
+        }
+    }
+    snapshot.terms = result.contests().map(|it| summary::terms(it)).collect();
 }
 
 /// The national delegates of every group, including groups without any.
-fn encode_national(
-    rules: &caucus::SheetRules,
-    national: &NationalDelegates,
-) -> Vec<NationalResult> {
+fn encode_national(rules: &SheetRules, national: &NationalDelegates) -> Vec<NationalResult> {
     let encode_group = |group: &caucus::Group| {
-        let id = &group.id;
-        let districts = national.districts.iter();
-        NationalResult {
-            group: id.to_string(),
-            delegates: national.seats_of(id).get(),
-            districts: districts
-                .map(|(district, allocation)| (district.to_string(), allocation.seats_of(id).get()))
-                .collect(),
-            at_large: national.at_large.seats_of(id).get(),
-            leaders: national.party_leaders.seats_of(id).get(),
+        let mut result = NationalResult {
+            group: group.id.to_string(),
+            delegates: national.seats_of(&group.id).get(),
+            ..NationalResult::default()
+        };
+        for (part, allocation) in &national.parts {
+            let seats = allocation.seats_of(&group.id).get();
+            match part {
+                Part::District(id) => result.districts.extend([(id.to_string(), seats)]),
+                Part::AtLarge | Part::Seats => result.at_large = seats,
+                Part::PartyLeaders => result.leaders = seats,
+            }
         }
+        result
     };
     rules.groups().iter().map(encode_group).collect()
 }
@@ -288,4 +268,41 @@ pub(crate) fn cacheable_json(snapshot: &ResultsSnapshot) -> serde_json::Value {
         fields.remove("leader_heard_ms_ago");
     }
     value
+}
+
+#[cfg(test)]
+mod tests {
+    use caucus::{County, Roster, Unit};
+    use ledger::{Command, Memory, UnixMillis};
+    use testkit::{Fixture, Night};
+
+    use super::*;
+
+    #[test]
+    fn encode_counts_no_test_line() {
+        let mut night = Night::small(5);
+        let county = County::parse_line("county canary 1 0 - Test line").unwrap();
+        let unit = Unit::parse_line("unit canary precinct canary 1 Test line").unwrap();
+        let counties = night.roster.sections().cloned().chain([county]);
+        let roster = Roster::new(counties, night.roster.units().cloned().chain([unit]));
+        night.roster = roster.unwrap();
+        let fixture = Fixture::new(night, 3, 1);
+        let now = UnixMillis::new(1);
+        let manifest = Command::manifest(now, fixture.manifest_note.bytes(), fixture.files.clone());
+        let reports = fixture.night.reports.iter();
+        let reports = reports.map(|it| Command::note(now, fixture.first_report_note(it).bytes()));
+        let mut state = Memory::new();
+        for command in std::iter::once(manifest).chain(reports) {
+            let (_, changes) = ledger::apply(&state, &command).unwrap();
+            state.absorb(changes);
+        }
+        let result = ElectionResult::read(&View::new(&state), Visibility::Everything);
+        let snapshot = encode(&result.unwrap().unwrap(), Detail::Areas);
+        let areas = snapshot.counties.iter().chain(&snapshot.pools);
+        let area_units: u64 = areas.map(|it| it.units_total).sum();
+        assert_eq!(
+            [snapshot.units_total, snapshot.units_reported, area_units],
+            [5; 3]
+        );
+    }
 }

@@ -1,25 +1,27 @@
 //! Summaries and rankings as messages.
 
 use caucus::{Line, Ranking, SheetRules};
-use ledger::{Fault, Tables, View};
 use proto::v1;
-use results::{Announcement, Summary};
+use results::{ContestResult, Summary};
 
 use super::SDE_DECIMALS;
 
-/// `view` is that of the summary's contest, or of the whole election.
-pub(super) fn encode<T: Tables>(
-    view: &View<'_, T>,
-    summary: &Summary,
-) -> Result<v1::Summary, Fault> {
-    let rules = summary.rules();
-    let progress = summary.progress();
-    let contest = rules.contest_heading();
-    Ok(v1::Summary {
-        outcome: outcome(view, summary)?,
+pub(super) fn of_contest(contest: &ContestResult) -> v1::Summary {
+    v1::Summary {
+        outcome: outcome(contest),
+        ranking: contest.ranking().map(|it| ranking(&contest.rules, it)),
+        ..without_ranking(contest)
+    }
+}
+
+pub(super) fn without_ranking(summary: &Summary) -> v1::Summary {
+    let progress = summary.progress;
+    let contest = summary.rules.contest_heading();
+    v1::Summary {
+        outcome: None,
         contest_name: contest.map_or_default(|it| it.name.clone()),
-        ranking: summary.ranking().map(|it| ranking(rules, &it)),
-        official: summary.official_status().as_str().to_owned(),
+        ranking: None,
+        official: summary.official.as_str().to_owned(),
         progress: Some(v1::Progress {
             precincts: progress.units,
             not_reported: progress.not_reported,
@@ -28,25 +30,50 @@ pub(super) fn encode<T: Tables>(
             under_review: progress.under_review,
             not_published: progress.unpublished,
         }),
+    }
+}
+
+pub(crate) fn outcome(contest: &ContestResult) -> Option<v1::Outcome> {
+    let heading = contest.rules.contest_heading();
+    let announcement = contest.announcement.as_ref()?;
+    let questions = announcement.ranking.party_questions().into_iter();
+    let questions = questions.map(|it| v1::PartyQuestion {
+        part: it.part.to_string(),
+        among: it.among.iter().map(ToString::to_string).collect(),
+        count: it.count,
+    });
+    Some(v1::Outcome {
+        stage: announcement.stage.to_owned(),
+        text: announcement.text(),
+        passed: announcement.passed,
+        is_final: announcement.is_final,
+        can_change: announcement.can_change,
+        elected: announcement.elected.clone(),
+        contest: heading.map_or_default(|it| it.id.to_string()),
+        contest_name: heading.map_or_default(|it| it.name.clone()),
+        party_questions: questions.collect(),
     })
 }
 
-pub(super) fn outcome<T: Tables>(
-    view: &View<'_, T>,
-    summary: &Summary,
-) -> Result<Option<v1::Outcome>, Fault> {
-    let contest = summary.rules().contest_heading();
-    let announcement = Announcement::read(&view.of_contest(contest.map(|it| it.id)), summary)?;
-    Ok(announcement.map(|it| v1::Outcome {
-        stage: it.stage.to_owned(),
-        text: it.text(),
-        passed: it.passed,
-        is_final: it.is_final,
-        can_change: it.can_change,
-        elected: it.elected,
-        contest: contest.map_or_default(|it| it.id.to_string()),
-        contest_name: contest.map_or_default(|it| it.name.clone()),
-    }))
+pub(super) fn terms(contest: &ContestResult) -> v1::ContestTerms {
+    let rulings = contest.decisions.rulings.iter().map(|it| v1::Ruling {
+        part: it.part.to_string(),
+        among: it.among.iter().map(ToString::to_string).collect(),
+        shares: it
+            .shares
+            .iter()
+            .map(|(id, count)| (id.to_string(), *count))
+            .collect(),
+    });
+    v1::ContestTerms {
+        contest: contest.id().map_or_default(|it| it.to_string()),
+        doubtful_units: contest
+            .doubtful_units()
+            .map(|it| it.id.to_string())
+            .collect(),
+        rulings: rulings.collect(),
+        ranking: contest.ranking().map(|it| ranking(&contest.rules, it)),
+    }
 }
 
 pub(super) fn ranking(rules: &SheetRules, ranking: &Ranking) -> v1::Ranking {

@@ -12,7 +12,7 @@ use proto::v1;
 use receipt::Leaf;
 use receipt::leaf::YesNo;
 use results::page::{Story, StoryCell};
-use results::{NightUnit, Visibility};
+use results::{PrecinctRow, Visibility};
 use tlog::LeafIndex;
 
 use super::{contest, rows, unit};
@@ -142,8 +142,8 @@ fn build<T: Tables>(
     // The trace is for people who investigate one unit. It therefore shows all records, and whether the results pages
     // show the unit's figures.
     let unit = unit_view.unit.clone();
-    let night_unit = NightUnit::of(unit_view, valuation, Visibility::Everything);
-    trace.result = Some(unit::encode_result(&unit, &night_unit, &valuation.rules));
+    let precinct_row = PrecinctRow::of(unit_view, valuation, Visibility::Everything);
+    trace.result = Some(unit::encode_result(&unit, &precinct_row, &valuation.rules));
     Ok(Some(trace))
 }
 

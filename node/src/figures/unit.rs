@@ -3,7 +3,7 @@
 use caucus::{Basis, ElectionRules, Roster, Standing, Unit};
 use ledger::Release;
 use proto::v1::UnitResult;
-use results::NightUnit;
+use results::PrecinctRow;
 use serde::Serialize;
 
 use super::rows;
@@ -12,22 +12,25 @@ use super::rows;
 /// change with the attendance of its whole pool. Figures that must not be shown are omitted.
 pub(crate) fn encode_result(
     unit: &Unit,
-    night_unit: &NightUnit,
+    precinct_row: &PrecinctRow,
     rules: &ElectionRules,
 ) -> UnitResult {
-    let NightUnit { row, release, .. } = night_unit;
+    let PrecinctRow { row, release, .. } = precinct_row;
     let head = row.report.head();
     let rules = rules.of_unit(unit);
-    let findings = night_unit.review_codes.iter().map(ToString::to_string);
+    let findings = precinct_row.review_codes.iter().map(ToString::to_string);
     let mut result = UnitResult {
         unit: unit.id.to_string(),
         name: unit.name.clone(),
         standing: row.standing.as_str().to_owned(),
         leaf_index: head.map_or(0, |head| head.leaf.get()),
         seq: head.map_or(0, |head| head.seq),
-        rivals: u64::try_from(night_unit.rival_count).unwrap_or(u64::MAX),
+        rivals: u64::try_from(precinct_row.rival_count).unwrap_or(u64::MAX),
         findings: findings.collect(),
         marks: row.marks.iter().map(ToString::to_string).collect(),
+        voters: unit
+            .delegates_or_voters()
+            .filter(|_| rules.award().is_none()),
         released: *release == Release::Released,
         ..UnitResult::default()
     };

@@ -21,9 +21,12 @@ impl Canvass for Service {
         } else {
             Visibility::Released
         };
-        let compute = self.core.read_low_priority(move |_, view| {
-            let canvass = results::canvass::Canvass::read(view, visibility)?;
-            let json = serde_json::json!(canvass).to_string().into();
+        let compute = self.core.read_low_priority(move |core, view| {
+            let result = core.api.result.read(view, visibility)?;
+            let canvass = result.map(|it| results::canvass::Canvass::read(view, &it));
+            let json = serde_json::to_vec(&canvass.transpose()?)
+                .unwrap_or_default()
+                .into();
             Ok((view.tree_size()?.get(), CanvassDocument { json }))
         });
         let size = self.core.applied_size().get();

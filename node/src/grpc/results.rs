@@ -31,7 +31,7 @@ use tower::service_fn;
 use super::Reply;
 use crate::figures::outlook::{self, OpenUnitFilter};
 use crate::figures::response_cache::{MIN_COMPUTE_GAP, ResponseCache};
-use crate::figures::{CACHED_SNAPSHOTS, Detail, contest, snapshot};
+use crate::figures::{CACHED_SNAPSHOTS, Detail, contest, snapshot, summary};
 use crate::front::access::Access;
 use crate::front::freshness::Freshness;
 use crate::grpc::status;
@@ -171,12 +171,22 @@ impl ResultsService {
             0 => DEFAULT_UNITS,
             requested => requested.min(MAX_UNITS),
         };
-        let lookup = self.core.read_low_priority(move |_, view| {
-            let contest_view = view.of_contest(contest);
-            let visibility = Visibility::Everything;
-            let mut outlook = outlook::read(&contest_view, visibility, OpenUnitFilter::All, limit)?;
-            if wants_all && contest.is_some() {
-                outlook.outcomes = outlook::outcomes(&view.of_contest(None), visibility)?;
+        let lookup = self.core.read_low_priority(move |core, view| {
+            let read = |contest| {
+                core.api
+                    .result
+                    .read(&view.of_contest(contest), Visibility::Everything)
+            };
+            // The whole result comes first, because it has that of each contest.
+            let whole = wants_all.then(|| read(None)).transpose()?.flatten();
+            let listed = (OpenUnitFilter::All, limit);
+            let mut outlook =
+                outlook::read(&view.of_contest(contest), read(contest)?.as_ref(), listed)?;
+            if let Some(whole) = whole {
+                outlook.outcomes = whole
+                    .contests()
+                    .filter_map(|it| summary::outcome(it))
+                    .collect();
             }
             Ok(outlook)
         });

@@ -101,8 +101,9 @@ pub(super) async fn outlook(
             return Err(Problem::invalid(message));
         }
     };
-    let compute = CompressedJson::read(&core, contest, move |_, view| {
-        outlook::read(view, visibility, filter, limit)
+    let compute = CompressedJson::read(&core, contest, move |core, view| {
+        let result = core.api.result.read(view, visibility)?;
+        outlook::read(view, result.as_ref(), (filter, limit))
     });
     let key = (filter, visibility, contest);
     let cache = &core.api.results.outlook;
@@ -120,7 +121,10 @@ pub(super) async fn canvass(
     headers: HeaderMap,
 ) -> Reply {
     let visibility = visibility(&access, &query)?;
-    let compute = CompressedJson::read(&core, None, move |_, view| Canvass::read(view, visibility));
+    let compute = CompressedJson::read(&core, None, move |core, view| {
+        let result = core.api.result.read(view, visibility)?;
+        result.map(|it| Canvass::read(view, &it)).transpose()
+    });
     let cache = &core.api.results.canvass;
     let newest = cache.get(visibility, core.applied_size().get(), MAX_AGE, compute);
     let answer = newest.await?.respond(&headers);

@@ -8,8 +8,9 @@ use axum::extract::{Path, State};
 use axum::http::HeaderMap;
 use axum::response::IntoResponse as _;
 use caucus::ContestId;
-use ledger::{Fault, Tables, View};
+use ledger::{Fault, View};
 use parking_lot::Mutex;
+use replica::rocks::TablesSnapshot;
 use results::Visibility;
 use results::page::{Colours, Contests, Counties, Precinct, Precincts, Scan, Totals};
 
@@ -46,25 +47,24 @@ pub(super) enum Document {
 }
 
 impl PageCache {
-    pub(super) fn totals<T: Tables>(
+    pub(super) fn totals(
         &self,
         core: &Core,
-        view: &View<'_, T>,
+        view: &View<'_, TablesSnapshot<'_>>,
     ) -> Result<Option<Totals>, Fault> {
-        let mut colours = self.colours.lock();
-        colours.update(view)?;
-        let mut totals = Totals::read(view, &colours)?;
-        if let Some(totals) = &mut totals {
-            totals.time_zone = core.config.publisher.time_zone.clone().map(|zone| zone.0);
-            totals.paper = core.api.paper_states(&view.of_contest(None))?.counts();
-        }
-        Ok(totals)
+        let Some(result) = core.api.result.read(view, Visibility::Released)? else {
+            return Ok(None);
+        };
+        let mut totals = Totals::new(&result, &self.colours(view)?);
+        totals.time_zone = core.config.publisher.time_zone.clone().map(|zone| zone.0);
+        totals.paper = core.api.paper_states(&view.of_contest(None))?.counts();
+        Ok(Some(totals))
     }
 
-    fn contests<T: Tables>(&self, view: &View<'_, T>) -> Result<Option<Contests>, Fault> {
+    fn colours(&self, view: &View<'_, TablesSnapshot<'_>>) -> Result<Colours, Fault> {
         let mut colours = self.colours.lock();
         colours.update(view)?;
-        Contests::read(view, &colours)
+        Ok(colours.clone())
     }
 }
 
@@ -78,13 +78,26 @@ async fn compute(
             CompressedJson::read(core, contest, |core, view| core.api.page.totals(core, view)).await
         }
         Document::Counties => {
-            CompressedJson::read(core, contest, |_, view| Counties::read(view)).await
+            let read = CompressedJson::read(core, contest, |core, view| {
+                let result = core.api.result.read(view, Visibility::Released)?;
+                Ok(result.as_ref().map(Counties::new))
+            });
+            read.await
         }
         Document::Precincts => {
-            CompressedJson::read(core, contest, |_, view| Precincts::read(view)).await
+            let read = CompressedJson::read(core, contest, |core, view| {
+                let result = core.api.result.read(view, Visibility::Released)?;
+                result.map(|it| Precincts::read(view, &it)).transpose()
+            });
+            read.await
         }
         Document::Contests => {
-            CompressedJson::read(core, None, |core, view| core.api.page.contests(view)).await
+            let read = CompressedJson::read(core, None, |core, view| {
+                let colours = core.api.page.colours(view)?;
+                let result = core.api.result.read(view, Visibility::Released)?;
+                Ok(result.map(|it| Contests::new(&it, &colours)))
+            });
+            read.await
         }
         Document::Corrections(limit) => {
             let timeline = core.api.timeline.read(core).await?;

@@ -855,6 +855,7 @@ pub struct ResultsSnapshot {
     #[prost(bytes = "bytes", tag = "4")]
     #[serde(serialize_with = "crate::json::hex")]
     pub root: ::prost::bytes::Bytes,
+    /// The units of the contest. The test line is in none of the numbers of units.
     #[prost(uint64, tag = "5")]
     pub units_total: u64,
     #[prost(uint64, tag = "6")]
@@ -906,7 +907,7 @@ pub struct ResultsSnapshot {
     #[prost(message, repeated, tag = "21")]
     #[serde(skip_serializing_if = "Vec::is_empty")]
     pub districts: ::prost::alloc::vec::Vec<AreaResult>,
-    /// National delegates, from the figures as reported. Absent if none are allocated, or if impossible sheets decide them.
+    /// National delegates, from the figures as reported, without those that are being checked. Absent if none are allocated.
     #[prost(message, repeated, tag = "22")]
     #[serde(skip_serializing_if = "Vec::is_empty")]
     pub national: ::prost::alloc::vec::Vec<NationalResult>,
@@ -955,14 +956,125 @@ pub struct ResultsSnapshot {
     #[prost(message, optional, tag = "33")]
     #[serde(skip_serializing_if = "Option::is_none")]
     pub summary: ::core::option::Option<Summary>,
-    /// In a count with national delegates: those that no group has, as in a tie.
+    /// In a count with national delegates: those that no group has, as in a tie or while they are being checked.
     #[prost(uint64, optional, tag = "34")]
     #[serde(skip_serializing_if = "Option::is_none")]
     pub national_open: ::core::option::Option<u64>,
+    /// The national delegates that figures which cannot be right could move.
+    #[prost(uint64, tag = "35")]
+    #[serde(skip_serializing_if = "crate::json::is_zero")]
+    pub national_being_checked: u64,
+    /// Only in answers with units: one for each contest of the answer.
+    #[prost(message, repeated, tag = "36")]
+    #[serde(skip)]
+    pub terms: ::prost::alloc::vec::Vec<ContestTerms>,
+    /// Only in answers with units: the people at all sites of a pool, if the worth of a shown site depends on that.
+    #[prost(btree_map = "string, uint64", tag = "37")]
+    #[serde(skip)]
+    pub pool_attendees: ::prost::alloc::collections::BTreeMap<
+        ::prost::alloc::string::String,
+        u64,
+    >,
+}
+/// What a contest's outcome rests on besides the figures of its units.
+#[derive(Clone, PartialEq, ::prost::Message)]
+pub struct ContestTerms {
+    /// The id of the contest, if the election has several.
+    #[prost(string, tag = "1")]
+    pub contest: ::prost::alloc::string::String,
+    /// The ids of the units in the sums whose figures must not decide the outcome.
+    #[prost(string, repeated, tag = "2")]
+    pub doubtful_units: ::prost::alloc::vec::Vec<::prost::alloc::string::String>,
+    /// The oldest first.
+    #[prost(message, repeated, tag = "3")]
+    pub rulings: ::prost::alloc::vec::Vec<Ruling>,
+    /// What follows from all this. Absent for the public under an embargo.
+    #[prost(message, optional, tag = "4")]
+    pub ranking: ::core::option::Option<Ranking>,
+}
+/// Seats or delegates that the count leaves to the party.
+#[derive(serde::Serialize)]
+#[derive(Clone, PartialEq, Eq, Hash, ::prost::Message)]
+pub struct PartyQuestion {
+    /// `seats`, `at-large`, `leaders` or `district ID`.
+    #[prost(string, tag = "1")]
+    pub part: ::prost::alloc::string::String,
+    /// The ids of the tied groups, or of one line for several people. Empty if no group qualifies.
+    #[prost(string, repeated, tag = "2")]
+    pub among: ::prost::alloc::vec::Vec<::prost::alloc::string::String>,
+    /// How many seats or delegates they are.
+    #[prost(uint64, tag = "3")]
+    pub count: u64,
+}
+/// The party's answer to a question.
+#[derive(Clone, PartialEq, ::prost::Message)]
+pub struct Ruling {
+    #[prost(string, tag = "1")]
+    pub part: ::prost::alloc::string::String,
+    #[prost(string, repeated, tag = "2")]
+    pub among: ::prost::alloc::vec::Vec<::prost::alloc::string::String>,
+    /// How many seats or delegates each group gets, by its id.
+    #[prost(btree_map = "string, uint64", tag = "3")]
+    pub shares: ::prost::alloc::collections::BTreeMap<
+        ::prost::alloc::string::String,
+        u64,
+    >,
+}
+/// One part of the national delegates.
+#[derive(serde::Serialize)]
+#[derive(Clone, PartialEq, ::prost::Message)]
+pub struct DelegatePart {
+    /// `at-large`, `leaders` or `district ID`. The district `state` has all precincts.
+    #[prost(string, tag = "1")]
+    pub part: ::prost::alloc::string::String,
+    /// Its heading in English.
+    #[prost(string, tag = "2")]
+    pub name: ::prost::alloc::string::String,
+    /// How many delegates it has.
+    #[prost(uint64, tag = "3")]
+    pub seats: u64,
+    /// The candidates, the most votes first.
+    #[prost(message, repeated, tag = "4")]
+    pub lines: ::prost::alloc::vec::Vec<DelegateLine>,
+    /// The delegates that the arithmetic gives to no candidate.
+    #[prost(uint64, tag = "5")]
+    pub open: u64,
+    /// The delegates that figures which cannot be right could move.
+    #[prost(uint64, tag = "6")]
+    pub being_checked: u64,
+    /// The fewest votes that move a delegate if they go from one candidate to another. Absent in a caucus with alignments,
+    /// and while a delegate of the part is being checked.
+    #[prost(uint64, optional, tag = "7")]
+    #[serde(skip_serializing_if = "Option::is_none")]
+    pub votes_to_move: ::core::option::Option<u64>,
+    /// The threshold, the quota's formula, the delegates that no candidate has, and the closest move, in English.
+    #[prost(string, tag = "8")]
+    pub notes: ::prost::alloc::string::String,
+}
+/// One candidate in a part of the national delegates.
+#[derive(serde::Serialize)]
+#[derive(Clone, PartialEq, Eq, Hash, ::prost::Message)]
+pub struct DelegateLine {
+    #[prost(string, tag = "1")]
+    pub group: ::prost::alloc::string::String,
+    #[prost(string, tag = "2")]
+    pub name: ::prost::alloc::string::String,
+    /// Her votes or state delegate equivalents, as they are printed.
+    #[prost(string, tag = "3")]
+    pub total: ::prost::alloc::string::String,
+    /// Her share in percent; empty without a vote in the part.
+    #[prost(string, tag = "4")]
+    pub share: ::prost::alloc::string::String,
+    /// Her exact claim to delegates; empty unless she shares the part in proportion.
+    #[prost(string, tag = "5")]
+    pub quota: ::prost::alloc::string::String,
+    /// Her delegates, without those that are being checked.
+    #[prost(uint64, tag = "6")]
+    pub delegates: u64,
 }
 /// Who leads in one contest, and how official and complete that is.
 #[derive(serde::Serialize)]
-#[derive(Clone, PartialEq, Eq, Hash, ::prost::Message)]
+#[derive(Clone, PartialEq, ::prost::Message)]
 pub struct Summary {
     /// The name of the contest, if the election has several.
     #[prost(string, tag = "1")]
@@ -983,7 +1095,7 @@ pub struct Summary {
 }
 /// The outcome of one contest, in the words for this stage of the night and as data.
 #[derive(serde::Serialize)]
-#[derive(Clone, PartialEq, Eq, Hash, ::prost::Message)]
+#[derive(Clone, PartialEq, ::prost::Message)]
 pub struct Outcome {
     /// counting, certified, or corrected since the certification.
     #[prost(string, tag = "1")]
@@ -1012,6 +1124,10 @@ pub struct Outcome {
     #[prost(string, tag = "8")]
     #[serde(skip_serializing_if = "String::is_empty")]
     pub contest_name: ::prost::alloc::string::String,
+    /// The ties and open delegates on which the party has not ruled.
+    #[prost(message, repeated, tag = "9")]
+    #[serde(skip_serializing_if = "Vec::is_empty")]
+    pub party_questions: ::prost::alloc::vec::Vec<PartyQuestion>,
 }
 /// The order of the groups by their results as reported.
 #[derive(serde::Serialize)]
@@ -1224,6 +1340,10 @@ pub struct UnitResult {
     /// Number of delegates that the unit elects.
     #[prost(uint64, tag = "14")]
     pub elects: u64,
+    /// In a count: how many people may vote there, if that is known. A merge changes it.
+    #[prost(uint64, optional, tag = "15")]
+    #[serde(skip)]
+    pub voters: ::core::option::Option<u64>,
 }
 #[derive(Clone, PartialEq, Eq, Hash, ::prost::Message)]
 pub struct GetOutlookRequest {
@@ -1270,6 +1390,10 @@ pub struct Outlook {
     /// The signed records with other figures than those that count, which nobody has settled.
     #[prost(message, repeated, tag = "9")]
     pub contrary_records: ::prost::alloc::vec::Vec<ContraryRecord>,
+    /// The table of the national delegates. Empty without any, and without a vote.
+    #[prost(message, repeated, tag = "10")]
+    #[serde(skip_serializing_if = "Vec::is_empty")]
+    pub delegates: ::prost::alloc::vec::Vec<DelegatePart>,
 }
 /// A signed record whose figures differ from those that count.
 #[derive(serde::Serialize)]

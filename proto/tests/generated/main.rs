@@ -29,7 +29,10 @@ const FILES: [&str; 15] = [
 ];
 
 /// Messages of `tally.v1` that are shown as JSON. Their fields keep their names, except those in [`FIELD_ATTRIBUTES`].
-const JSON_MESSAGES: [&str; 34] = [
+const JSON_MESSAGES: [&str; 37] = [
+    "PartyQuestion",
+    "DelegatePart",
+    "DelegateLine",
     "ContestName",
     "ActEffect",
     "Warning",
@@ -75,7 +78,14 @@ const IF_TRUE: &str = r#"skip_serializing_if = "::std::ops::Not::not""#;
 const IF_SOME: &str = r#"skip_serializing_if = "Option::is_none""#;
 
 /// Fields of these messages that serde writes differently.
-const FIELD_ATTRIBUTES: [(&str, &str); 57] = [
+const FIELD_ATTRIBUTES: [(&str, &str); 64] = [
+    ("UnitResult.voters", "skip"),
+    ("ResultsSnapshot.national_being_checked", UNLESS_ZERO),
+    ("ResultsSnapshot.terms", "skip"),
+    ("ResultsSnapshot.pool_attendees", "skip"),
+    ("Outcome.party_questions", UNLESS_EMPTY),
+    ("Outlook.delegates", UNLESS_EMPTY),
+    ("DelegatePart.votes_to_move", IF_SOME),
     ("ResultsSnapshot.contest", UNLESS_BLANK),
     ("ResultsSnapshot.contest_name", UNLESS_BLANK),
     ("Outlook.contest", UNLESS_BLANK),

@@ -92,7 +92,7 @@ impl Records {
         Some(Ranking::of_contest(
             (rules, &self.roster),
             &results,
-            &[],
+            &caucus::PartyDecisions::default(),
             std::iter::empty(),
         ))
     }

@@ -62,17 +62,16 @@ impl TotalsCheck {
     }
 }
 
-/// The number of all published reports, and their sums in one contest.
+/// The number of all published reports, and their sums in one contest. No export has the test line.
 fn sum_reports(records: &Records, part: &ContestRules) -> (usize, Sums) {
     let mut reports = 0;
     let mut sums = Sums::new();
-    for unit in records.roster.units() {
+    for unit in records.roster.real_units() {
         let record = records.units.get(&unit.id).filter(|it| it.is_published);
         let Some(sheet) = record.and_then(|record| record.current_figures()) else {
             continue;
         };
-        let is_real = !records.roster.is_test_line(unit);
-        reports += usize::from(is_real);
+        reports += 1;
         let Some(sheet) = sheet.of_contest(part) else {
             continue;
         };
@@ -86,8 +85,7 @@ fn sum_reports(records: &Records, part: &ContestRules) -> (usize, Sums) {
                 continue;
             }
             let group = cell.group.as_ref().map_or("", GroupId::as_str);
-            let state = is_real.then_some(("state", "")).into_iter();
-            for (level, area) in state.chain([(level, records.roster.area_of(unit))]) {
+            for (level, area) in [("state", ""), (level, records.roster.area_of(unit))] {
                 let key = [level, area, group, cell.column.as_str()].map(str::to_owned);
                 *sums.entry(key).or_default() += u128::from(*number);
             }

@@ -110,7 +110,7 @@ impl DifferingRecords {
             rows.push([
                 source.unit_name(&record.unit),
                 format!("{kind}, entry {}", record.leaf),
-                describe_cells(&source.night.rules, record),
+                describe_cells(&source.result.rules, record),
                 settlement,
             ]);
         }

@@ -7,7 +7,7 @@ use jiff::tz::TimeZone;
 use ledger::{Fault, Tables, View};
 use receipt::{ElectionKind, Fingerprint, Manifest, ShortCode};
 use results::canvass::Canvass;
-use results::{Announcement, OfficialStatus, Visibility};
+use results::{Announcement, ElectionResult, LogHead, OfficialStatus, Progress, Visibility};
 
 use crate::statement::covered_log::CoveredLog;
 use crate::statement::differing_records::DifferingRecords;
@@ -33,32 +33,41 @@ pub struct Document<'v, T> {
     /// What has happened since. A recovery after the certification may have lost a later one.
     covered: &'v CoveredLog,
     /// The outcomes at the end of the log, if a correction has overtaken the certification.
-    new_outcomes: Option<&'v [Announcement]>,
+    new_outcomes: Option<Vec<Announcement>>,
 }
 
 impl<'v, T: Tables> Document<'v, T> {
-    /// `view` shows the state after the `covered_log` part. `None` before the first manifest.
+    /// `view` shows the state after the `covered_log` part, or at the end of the log if that [is current](CoveredLog::is_current).
     pub fn read(
         view: &'v View<'v, T>,
         covered_log: &'v CoveredLog,
         zone: &'v TimeZone,
     ) -> Result<Option<Self>, Fault> {
-        let size = view.tree_size()?;
-        let canvass = match &covered_log.canvass {
-            Some(latest) if latest.tree_size == size.get() => Some(latest.clone()),
-            Some(_) | None => Canvass::read(view, Visibility::Everything)?,
+        let latest = &covered_log.result;
+        let is_latest = view.tree_size()? == latest.state.log_head.size;
+        let result = if is_latest {
+            Some(latest.clone())
+        } else {
+            ElectionResult::read(view, Visibility::Everything)?
         };
-        let (Some(manifest), Some(genesis), Some(source), Some(canvass)) = (
+        let size = covered_log.size;
+        let (Some(result), Some(manifest), Some(genesis), Some(root)) = (
+            result,
             view.manifest_at(size)?,
             view.genesis()?,
-            StatementFacts::read(view, zone)?,
-            canvass,
+            covered_log.root,
         ) else {
             return Ok(None);
         };
-        let certification = source.night.certification;
+        let canvass = if is_latest {
+            covered_log.canvass.clone()
+        } else {
+            Canvass::read(view, &result)?
+        };
+        let certification = result.state.certification;
+        let source = StatementFacts::read(view, result, LogHead { size, root }, zone)?;
         let was_certified = certification.is_some_and(|it| !it.has_changed_since);
-        let is_outdated = was_certified && covered_log.official_status == OfficialStatus::Corrected;
+        let is_outdated = was_certified && latest.official == OfficialStatus::Corrected;
         Ok(Some(Self {
             source,
             manifest,
@@ -67,14 +76,19 @@ impl<'v, T: Tables> Document<'v, T> {
             lists_precincts: false,
             site_url: None,
             covered: covered_log,
-            new_outcomes: is_outdated.then_some(&covered_log.outcomes),
+            new_outcomes: is_outdated.then(|| latest.announcements().cloned().collect()),
         }))
+    }
+
+    /// How many precincts the statement has in each state.
+    pub fn progress(&self) -> Progress {
+        self.source.result.progress
     }
 
     /// Whether and when the result was certified, and whether it was corrected or its log recovered.
     pub fn status(&self) -> String {
         let zone = self.source.zone;
-        let mut lines = vec![match self.source.night.certification {
+        let mut lines = vec![match self.source.result.state.certification {
             None => "DRAFT: the publishers have not certified this result.".to_owned(),
             Some(it) if it.has_changed_since => {
                 "DRAFT: figures changed before the certification was recorded.".to_owned()
@@ -82,7 +96,7 @@ impl<'v, T: Tables> Document<'v, T> {
             // The note has the time of its first signature.
             Some(it) => format!("Certified as of {}.", in_words(it.signed_at, zone)),
         }];
-        lines.extend(self.new_outcomes.map(|outcomes| {
+        lines.extend(self.new_outcomes.as_ref().map(|outcomes| {
             let consequence = match outcomes.iter().filter(|it| !it.correction_text().is_empty()).count() {
                 0 => "The corrections change no outcome".to_owned(),
                 count => format!("The corrections change {}", caucus::count_with_noun(count, "outcome")),
@@ -90,7 +104,7 @@ impl<'v, T: Tables> Document<'v, T> {
             format!("Corrected since certification. This statement shows what was certified, and is out of date. {consequence}.")
         }));
         lines.extend(self.later_records_text());
-        lines.extend(self.covered.recovery.map(|recovery| {
+        lines.extend(self.covered.result.state.recovery.map(|recovery| {
             format!(
                 "The log was recovered from a copy on {}. Reports, decisions and certifications that the copy lacked \
                  count only if they were sent or signed again.",
@@ -107,7 +121,11 @@ impl<'v, T: Tables> Document<'v, T> {
         let mut names: Vec<String> = later_records.iter().take(MAX_NAMED).cloned().collect();
         let omitted_count = later_records.len() - names.len();
         names.extend((omitted_count > 0).then(|| format!("{omitted_count} more")));
-        let contests = self.source.contests.iter().zip(&self.covered.outcomes);
+        let contests = self
+            .source
+            .contests
+            .iter()
+            .zip(self.covered.result.announcements());
         let open_contests: Vec<_> = contests
             .filter(|(_, it)| it.can_change)
             .map(|(contest, _)| contest)
@@ -124,16 +142,18 @@ impl<'v, T: Tables> Document<'v, T> {
     /// The sections in their order. The last one names `paper` in the command that makes the file again.
     pub fn statement(&self, paper: Paper) -> Result<Statement, Fault> {
         let source = &self.source;
-        let night = &self.source.night;
         let differing_records = DifferingRecords::read(source)?;
         let history = History::read(source)?;
         let opening_day = source.format_day(self.manifest.opens_at);
         let status = self.status();
         let mut blocks = vec![
-            Block::Title(format!("Statement of the result\n{}", night.rules.title())),
+            Block::Title(format!(
+                "Statement of the result\n{}",
+                source.result.rules.title()
+            )),
             Block::Paragraph(format!("Reporting opened on {opening_day}. {status}")),
         ];
-        let new_outcomes = self.new_outcomes.unwrap_or_default();
+        let new_outcomes = self.new_outcomes.as_deref().unwrap_or_default();
         blocks.extend(first_page::outcome_section(source, new_outcomes));
         let contests = source.contests.iter();
         let tables = contests
@@ -161,7 +181,7 @@ impl<'v, T: Tables> Document<'v, T> {
         let labels = [
             (self.manifest.kind == ElectionKind::Rehearsal).then_some("REHEARSAL"),
             code.is_none().then_some("DRAFT"),
-            self.new_outcomes.map(|_| "CORRECTED SINCE"),
+            self.new_outcomes.as_ref().map(|_| "CORRECTED SINCE"),
         ];
         Ok(Statement {
             banner: labels.into_iter().flatten().collect::<Vec<_>>().join(", "),
@@ -175,8 +195,12 @@ impl<'v, T: Tables> Document<'v, T> {
 
     /// The code of the certification, and its section. `None` for a draft.
     fn certification(&self) -> Result<Option<(String, [Block; 3])>, Fault> {
-        let StatementFacts { view, night, .. } = &self.source;
-        let Some(certification) = night.certification.filter(|it| !it.has_changed_since) else {
+        let StatementFacts { view, result, .. } = &self.source;
+        let Some(certification) = result
+            .state
+            .certification
+            .filter(|it| !it.has_changed_since)
+        else {
             return Ok(None);
         };
         let Some(change) = view.leaf_changes_from(certification.leaf, 1)?.pop() else {
@@ -210,7 +234,7 @@ impl<'v, T: Tables> Document<'v, T> {
     }
 
     fn how_to_check(&self, paper: Paper) -> [Block; 2] {
-        let log = self.source.night.log_head;
+        let log = self.source.log_head;
         let precincts = self.lists_precincts.then_some(" --precincts");
         let readers = self.site_url.as_ref().map(|it| format!(" --readers {it}"));
         let text = format!(

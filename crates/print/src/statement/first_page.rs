@@ -4,9 +4,9 @@ use std::collections::BTreeMap;
 
 use crate::pdf::statement::{Block, LabelledRow};
 use caucus::{OpenReason, Standing, count_with_noun, count_with_plural, with_commas};
-use ledger::{Fault, PaperState, Tables};
+use ledger::{Fault, PaperState, Release, Tables};
 use results::canvass::Canvass;
-use results::{Announcement, Summary, Visibility};
+use results::{Announcement, Summary};
 
 use crate::statement::differing_records::DifferingRecords;
 use crate::statement::history::History;
@@ -24,27 +24,25 @@ pub(crate) fn outcome_section(
         let update = new_outcomes.iter().find(|it| it.contest == announcement.contest);
         let correction = update.map_or_default(Announcement::correction_text);
         let prefix = if correction.is_empty() { "" } else { "OUT OF DATE: " };
-        let is_unresolved = winners.write_ins_could_win
-            || !winners.tied.is_empty()
-            || !winners.withdrawn.is_empty();
-        let prompt = if is_unresolved && announcement.is_certified && ranking.elects_winners() {
+        let is_unresolved = winners.write_ins_could_win || !winners.withdrawn.is_empty();
+        let prompt = if announcement.is_certified && !ranking.party_questions().is_empty() {
+            "Write here how this was settled. Key holders can record it with “tally election amend --ruling”"
+        } else if is_unresolved && announcement.is_certified && ranking.elects_winners() {
             "For the publishers to fill in by hand: who is elected, and how that was settled"
-        } else if announcement.is_certified && ranking.has_open_delegates() {
-            "For the publishers to fill in by hand: who gets the other delegates, and how that was settled"
         } else {
             ""
         };
         // The line is bold like the outcome, because publishers may certify with few reports.
-        let progress = contest.summary.progress();
+        let progress = contest.result.progress;
         let missing = (progress.not_reported > 0).then(|| {
             let precincts = count_with_noun(with_commas(&progress.units), "precinct");
             format!("\nNo report from {} of {precincts}", with_commas(&progress.not_reported))
         });
         LabelledRow {
-            label: contest.name.clone(),
-            caption: match contest.rules.national_rule() {
+            label: contest.result.name().to_owned(),
+            caption: match contest.result.contest_rules.national_rule() {
                 Some(it) => count_with_noun(it.total(), "national delegate"),
-                None => contest.rules.method_in_words().join("; "),
+                None => contest.result.contest_rules.method_in_words().join("; "),
             },
             title: format!("{prefix}{}{}", announcement.title(), missing.unwrap_or_default()),
             text: format!("{}\n{correction}", announcement.details()).trim().to_owned(),
@@ -64,7 +62,7 @@ pub(crate) fn evidence_section(
     history: &History,
 ) -> Result<[Block; 2], Fault> {
     let rows = [
-        ("Precincts", precincts_text(source)?),
+        ("Precincts", precincts_text(&source.result)),
         ("Without a code", calls_text(source)?),
         ("Signed paper", paper_text(source, canvass)),
         ("Other figures", differing_records.summary(source)),
@@ -88,15 +86,11 @@ fn labelled_section(
     [heading, Block::LabelledRows(rows.collect())]
 }
 
-fn precincts_text(source: &StatementFacts<'_, impl Tables>) -> Result<String, Fault> {
-    let precincts = results::precinct_summaries(source.view, &source.night.roster)?;
-    let progress = |visibility| {
-        let summary = Summary::from_precincts(source.view, visibility, &precincts)?;
-        Ok::<_, Fault>(summary.map(|it| it.progress()))
-    };
-    let (all, public) = progress(Visibility::Everything)?
-        .zip(progress(Visibility::Released)?)
-        .unwrap_or_default();
+fn precincts_text(summary: &Summary) -> String {
+    let all = summary.progress;
+    let withheld = summary
+        .precincts()
+        .filter(|it| it.has_reported() && it.release == Release::Withheld);
     let [included, units] = [all.included_count(), all.units].map(|it| with_commas(&it));
     let [confirmed, reported_once, under_review] =
         [all.confirmed, all.reported_once, all.under_review].map(|it| with_commas(&it));
@@ -112,21 +106,22 @@ fn precincts_text(source: &StatementFacts<'_, impl Tables>) -> Result<String, Fa
         },
     ];
     let nonzero = |count: u64| (count > 0).then(|| with_commas(&count));
-    let closed_count = u64::try_from(source.view.closed_units()?.len()).unwrap_or(u64::MAX);
+    let [closed_count, withheld_count] = [summary.closed_units().count(), withheld.count()]
+        .map(|it| u64::try_from(it).unwrap_or(u64::MAX));
     sentences.extend(nonzero(closed_count).map(|it| format!("Another {it} did not meet")));
     let impossible = nonzero(all.impossible);
     sentences.extend(impossible.map(|it| format!("The figures of {it} of them cannot be right")));
     sentences.extend(
-        nonzero(public.unpublished)
+        nonzero(withheld_count)
             .map(|it| format!("The totals include {it} of them that were not published")),
     );
-    Ok(caucus::with_full_stops(sentences))
+    caucus::with_full_stops(sentences)
 }
 
 /// Names the precincts for which no card and no code vouches.
 fn calls_text(source: &StatementFacts<'_, impl Tables>) -> Result<String, Fault> {
     let mut names = Vec::new();
-    for unit in source.night.roster.real_units() {
+    for unit in source.result.roster.real_units() {
         if let Some(report) = source.view.head(&unit.id)?
             && source.view.is_call_without_code(&report)?
         {
@@ -184,24 +179,31 @@ pub(crate) fn unchecked_precincts(
     source: &StatementFacts<'_, impl Tables>,
     canvass: &Canvass,
 ) -> Result<Vec<Block>, Fault> {
-    let papers = canvass.units.iter().map(|it| (it.unit.as_str(), it.paper));
-    let papers: BTreeMap<&str, PaperState> = papers.collect();
     let mut names: BTreeMap<&str, Vec<String>> = BTreeMap::new();
-    for unit in source.night.roster.units() {
-        let standing = source.view.standing(&unit.id)?;
-        let label = match (standing, papers.get(unit.id.as_str())) {
-            (_, None) => continue,
+    for (precinct, row) in source.result.precincts().zip(&canvass.units) {
+        let unit = precinct.unit;
+        let label = match (precinct.standing, row.paper) {
             (Standing::NotReported, _) => "No report",
             (Standing::UnderReview, _) => "Under review",
-            (_, Some(PaperState::Missing)) if canvass.has_paper => "Without a signed sheet",
-            (_, Some(PaperState::Photograph)) => "With only a photograph",
+            (_, PaperState::Missing) if canvass.has_paper => "Without a signed sheet",
+            (_, PaperState::Photograph) => "With only a photograph",
             _ => continue,
         };
         names.entry(label).or_default().push(source.unit_name(unit));
     }
-    for unit in source.view.closed_units()? {
-        let closed_names = names.entry("Did not meet").or_default();
-        closed_names.push(source.unit_name(&unit));
+    for removed in source.result.removed_units() {
+        let (label, name) = match &removed.merged_into {
+            None => ("Did not meet", source.unit_name(&removed.unit)),
+            Some(target) => (
+                "Met with another",
+                format!(
+                    "{} (with {})",
+                    source.unit_name(&removed.unit),
+                    source.unit_name_by_id(target)?
+                ),
+            ),
+        };
+        names.entry(label).or_default().push(name);
     }
     for (unit, reason) in source.view.unsettled_units()? {
         if reason == OpenReason::Disputed {

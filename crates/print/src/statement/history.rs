@@ -39,14 +39,14 @@ impl History {
         let view = source.view;
         let mut history = Self::default();
         let close_leaf = view.first_close()?;
-        let certification_leaf = source.night.certification.map(|it| it.leaf);
+        let certification_leaf = source.result.state.certification.map(|it| it.leaf);
         let rewinds = source.contests.iter().map(|contest| ContestRewind {
             contest,
             scenario: contest.scenario.clone(),
             ranking: contest.announcement.ranking.clone(),
         });
         let mut rewinds: Vec<ContestRewind<'_>> = rewinds.collect();
-        let log_size = source.night.log_head.size.get();
+        let log_size = source.log_head.size.get();
         for index in (0..log_size).rev().map(LeafIndex::new) {
             let is_after_close = close_leaf.is_some_and(|it| index >= it);
             let entry = view.leaf(index)?.unwrap_or_default();
@@ -99,7 +99,7 @@ impl History {
         blocks.collect()
     }
 
-    /// The words for an amendment, a change of the roster, a stolen key or a recovery.
+    /// The words for an amendment, a ruling, a change of the roster, a stolen key or a recovery.
     fn describe_act(
         &mut self,
         source: &StatementFacts<'_, impl Tables>,
@@ -111,10 +111,21 @@ impl History {
             let edits = amendments
                 .filter(|it| it.leaf.index == index)
                 .flat_map(|it| it.edits);
-            let phrases: Vec<_> = edits.map(|it| it.in_words(&source.night.rules)).collect();
+            let phrases: Vec<_> = edits.map(|it| it.in_words(&source.result.rules)).collect();
             phrases.join("; ").replace(" `", " “").replace('`', "”")
         } else if let Leaf::Roster(change) = leaf {
             describe_roster_change(source, &change.edit)?
+        } else if let Leaf::Ruling(act) = leaf {
+            let has_effect = source
+                .result
+                .announcements()
+                .any(|it| it.contest == act.contest && it.ranking.follows(&act.ruling));
+            let remark = if has_effect {
+                ""
+            } else {
+                " (without effect on this result)"
+            };
+            act.in_words(&source.result.rules) + remark
         } else if let Leaf::Revoke(revoke) = leaf
             && revoke.earlier == Earlier::Doubt
         {
@@ -259,7 +270,7 @@ fn describe_roster_change(
             source.unit_name_by_id(into)?
         ),
         RosterEdit::Withdraw(group) => {
-            let name = source.night.rules.row_name(group);
+            let name = source.result.rules.row_name(group);
             format!("{} withdrew", name.unwrap_or(group.as_str()))
         }
     })

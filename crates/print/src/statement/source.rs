@@ -3,13 +3,13 @@
 use std::collections::{BTreeMap, BTreeSet};
 use std::sync::Arc;
 
-use caucus::{ContestRules, Ranking, Sentence, Unit, UnitId, list_in_words};
+use caucus::{Ranking, Sentence, Unit, UnitId, list_in_words};
 use files::dates::timestamp;
 use jiff::tz::TimeZone;
 use ledger::{Fault, Scenario, Table, Tables, View};
 use receipt::Leaf;
 use results::page::area_name;
-use results::{Announcement, Night, Summary, Visibility};
+use results::{Announcement, ContestResult, ElectionResult, LogHead};
 use tlog::{LeafIndex, UnixSeconds};
 
 /// The facts of a statement. None may come from a clock, a checkpoint or the machine's settings.
@@ -17,8 +17,10 @@ use tlog::{LeafIndex, UnixSeconds};
 pub(crate) struct StatementFacts<'v, T> {
     pub(crate) view: &'v View<'v, T>,
     pub(crate) zone: &'v TimeZone,
-    /// The whole election. Its sums mix all contests. It lacks the units, whose figures few statements print.
-    pub(crate) night: Night,
+    /// The whole election, with all reports.
+    pub(crate) result: ElectionResult,
+    /// Where the statement ends. The view may have later reports of the test line.
+    pub(crate) log_head: LogHead,
     /// One for each contest, or one in all if the election has none.
     pub(crate) contests: Vec<Contest>,
     /// Whether the precincts lie in more than one county or pool.
@@ -37,50 +39,42 @@ pub(crate) fn outcome_change(position: usize, before: &Ranking, after: &Ranking)
 /// One count, with all reports.
 #[derive(Debug)]
 pub(crate) struct Contest {
-    pub(crate) name: String,
-    pub(crate) rules: Arc<ContestRules>,
-    pub(crate) summary: Summary,
+    pub(crate) result: Arc<ContestResult>,
     pub(crate) announcement: Announcement,
+    /// For the outcomes that other figures would give.
     pub(crate) scenario: Scenario,
 }
 
 impl<'v, T: Tables> StatementFacts<'v, T> {
-    /// `None` before the first manifest.
-    pub(crate) fn read(view: &'v View<'v, T>, zone: &'v TimeZone) -> Result<Option<Self>, Fault> {
-        let with_units = false;
-        let Some(night) = Night::read(view, Visibility::Everything, with_units)? else {
-            return Ok(None);
-        };
+    pub(crate) fn read(
+        view: &'v View<'v, T>,
+        result: ElectionResult,
+        log_head: LogHead,
+        zone: &'v TimeZone,
+    ) -> Result<Self, Fault> {
         let mut contests = Vec::new();
-        for summary in Summary::of_contests(view, Visibility::Everything)? {
-            let contest = summary.rules().contest_heading();
-            let view = view.of_contest(contest.map(|it| it.id));
-            let announcement = Announcement::read(&view, &summary)?;
-            if let Some((announcement, scenario)) = announcement.zip(view.scenario()?)
-                && let Some(rules) = view.contest_rules()?
+        for contest in result.contests() {
+            if let Some(announcement) = &contest.announcement
+                && let Some(scenario) = view.of_contest(contest.id()).scenario()?
             {
-                let name = contest
-                    .map_or_else(|| rules.title(), |it| &it.name)
-                    .to_owned();
                 contests.push(Contest {
-                    name,
-                    rules,
-                    summary,
-                    announcement,
+                    result: Arc::clone(contest),
+                    announcement: announcement.clone(),
                     scenario,
                 });
             }
         }
-        let roster = &night.roster;
+        let roster = &result.roster;
         let areas: BTreeSet<&str> = roster.real_units().map(|it| roster.area_of(it)).collect();
         let is_multi_area = areas.len() > 1;
-        Ok(Some(Self {
+        Ok(Self {
             view,
             zone,
-            night,
+            result,
+            log_head,
             contests,
             is_multi_area,
-        }))
+        })
     }
 
     pub(crate) fn leaf(&self, index: LeafIndex) -> Result<Leaf, Fault> {
@@ -94,7 +88,7 @@ impl<'v, T: Tables> StatementFacts<'v, T> {
 
     /// A precinct's name, after that of its county if there are several.
     pub(crate) fn unit_name(&self, unit: &Unit) -> String {
-        match area_name(&self.night.roster, &self.night.rules, unit) {
+        match area_name(&self.result.roster, &self.result.rules, unit) {
             area if self.is_multi_area && area != unit.name => format!("{area}: {}", unit.name),
             _ => unit.name.clone(),
         }
@@ -109,9 +103,12 @@ impl<'v, T: Tables> StatementFacts<'v, T> {
     /// `the outcome of A and B`. Without contests, or if they are many, it has no names.
     pub(crate) fn outcome_phrase(&self, contests: &[&Contest]) -> String {
         const MAX_NAMES: usize = 4;
-        let names: Vec<String> = contests.iter().map(|it| format!("“{}”", it.name)).collect();
+        let names: Vec<String> = contests
+            .iter()
+            .map(|it| format!("“{}”", it.result.name()))
+            .collect();
         match names.len() {
-            _ if !self.night.rules.has_contests() => "the outcome".to_owned(),
+            _ if !self.result.rules.has_contests() => "the outcome".to_owned(),
             ..=MAX_NAMES => format!("the outcome of {}", list_in_words(&names, "and")),
             count => format!("the outcome of {count} contests"),
         }

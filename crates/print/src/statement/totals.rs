@@ -4,12 +4,9 @@ use std::collections::BTreeSet;
 use std::iter::once;
 
 use crate::pdf::statement::{Block, Column};
-use caucus::{
-    Allocation, Delegates, Line, NationalDelegates, Ranking, ResultRow, Roster, SheetRules, Unit,
-    UnitId,
-};
+use caucus::{Basis, Line, NationalDelegates, Ranking, ResultRow, SheetRules, Unit, UnitId};
 use ledger::{Fault, Tables};
-use results::{District, Figures, Night, Summary, Visibility, with_commas};
+use results::{ContestResult, DelegatePart, Figures, LineOutcome, with_commas};
 
 use crate::statement::source::{Contest, StatementFacts, capitalise};
 
@@ -79,27 +76,26 @@ pub(crate) fn contest_tables(
     source: &StatementFacts<'_, impl Tables>,
     contest: &Contest,
 ) -> Vec<Block> {
-    let summary = &contest.summary;
     let ranking = &contest.announcement.ranking;
-    let rules = &*contest.rules;
+    let rules = &*contest.result.contest_rules;
     let lines = ranking.lines();
-    let totals = summary.results().map_or(&[][..], |it| &it.statewide);
-    let national = ranking.delegates();
+    let totals = &contest.result.sums(Basis::Reported).statewide;
     let mut measures = Measure::all(rules);
     measures.push(Measure::Share(ranking));
-    measures.extend(national.as_ref().map(Measure::Delegates));
+    measures.extend(ranking.delegates().map(Measure::Delegates));
     let is_question = rules.is_question();
     let name_heading = if is_question { "Answer" } else { "Candidate" };
-    let heading = rules.contest_heading().map_or("Totals", |_| &contest.name);
+    let heading = rules.contest_heading().map_or("Totals", |it| &it.name);
     let mut blocks = vec![Block::Heading(heading.to_owned())];
     for measures in measures.chunks(MAX_COLUMNS) {
         let rows = lines.iter().map(|line| {
-            let remark = contest.announcement.outcome_label(line);
+            let outcome = contest.announcement.line_outcome(line);
             let numbers = measures.iter().map(|it| it.cell_text(rules, totals, line));
             let cells = once(line_name(line))
                 .chain(numbers)
-                .chain([remark.to_owned()]);
-            (["Elected", "Passed"].contains(&remark), cells.collect())
+                .chain([outcome.map_or_default(|it| it.to_string())]);
+            let has_won = matches!(outcome, Some(LineOutcome::Elected | LineOutcome::Passed));
+            (has_won, cells.collect())
         });
         let headings = measures.iter().map(|it| it.name()).chain([String::new()]);
         blocks.push(table(name_heading, headings, rows));
@@ -109,12 +105,12 @@ pub(crate) fn contest_tables(
     blocks
 }
 
-/// The rule, the table of the parts if there are several, and the figures of each district. Empty without delegates.
+/// The rule, the delegates of all parts if there are several, and the working of each part. Empty without delegates.
 pub(crate) fn delegate_section(
     source: &StatementFacts<'_, impl Tables>,
     contest: &Contest,
 ) -> Vec<Block> {
-    let rules = &*contest.rules;
+    let rules = &*contest.result.contest_rules;
     let Some(rule) = rules.national_rule() else {
         return Vec::new();
     };
@@ -127,67 +123,77 @@ pub(crate) fn delegate_section(
             rule.in_words()
         )),
     ];
-    let delegates = contest.announcement.ranking.delegates();
-    let delegates = delegates.filter(|_| rule.total() != rule.at_large);
-    blocks.extend(delegates.iter().flat_map(|it| delegate_table(contest, it)));
-    let measure = rules
-        .award()
-        .map_or("Votes", |_| "State delegate equivalents");
-    let districts = District::all(&contest.summary);
-    let roster = source.night.roster.of_contest(&source.night.rules, rules);
+    let parts = contest.result.delegate_parts();
+    if parts.len() > 1 {
+        blocks.extend(overview_tables(&contest.announcement.ranking, parts));
+    }
+    let roster = &contest.result.roster;
     let districtless = roster.real_units();
     let districtless = districtless.filter(|it| roster.district_of(rules, it).is_none());
     let districtless: Vec<String> = districtless.map(|it| source.unit_name(it)).collect();
-    if !districts.is_empty() && !districtless.is_empty() {
+    let has_districts = rule.districts.iter().any(|(id, _)| !id.is_statewide());
+    if has_districts && !districtless.is_empty() {
         let names = districtless.join("; ");
         blocks.push(Block::SmallPrint(format!(
             "These precincts count in no district: {names}."
         )));
     }
-    for district in districts {
-        let rows = district.lines.into_iter().map(|it| {
+    let measure = rules
+        .award()
+        .map_or("Votes", |_| "State delegate equivalents");
+    for part in parts {
+        let rows = part.lines.iter().map(|it| {
+            let share = it.share.as_ref().map(|it| format!("{it}%"));
             let numbers = [
-                Some(it.total),
-                it.share.map(|it| it + "%"),
-                it.delegates.map(|it| it.to_string()),
+                Some(it.total.clone()),
+                share,
+                it.quota.clone(),
+                Some(it.delegates.to_string()),
             ];
             let numbers = numbers.map(|it| it.unwrap_or_else(|| "-".to_owned()));
-            (false, once(it.name).chain(numbers).collect())
+            (
+                it.delegates > 0,
+                once(it.name.clone()).chain(numbers).collect(),
+            )
         });
-        let headings = [measure, "Share", "Delegates"].map(str::to_owned);
-        let name = format!("District {}", district.id);
+        let headings = [measure, "Share", "Quota", "Delegates"].map(str::to_owned);
+        let name = format!(
+            "{}: {}",
+            part.part.name(),
+            caucus::count_with_noun(part.seats, "delegate")
+        );
         blocks.push(table(&name, headings.into_iter(), rows));
+        blocks.push(Block::SmallPrint(part.notes_text()));
     }
     blocks
 }
 
-fn delegate_table(contest: &Contest, delegates: &NationalDelegates) -> Vec<Block> {
-    let lines = contest.announcement.ranking.lines().iter();
-    let winning_lines = lines.filter(|it| delegates.seats_of(&it.group) > Delegates::ZERO);
-    let districts = delegates.districts.iter().map(|(id, it)| {
-        let name = if id.is_statewide() {
-            "The state as one district".to_owned()
-        } else {
-            format!("District {id}")
-        };
-        (name, it)
-    });
-    let other_allocations = [
-        ("At large", &delegates.at_large),
-        ("Party leaders", &delegates.party_leaders),
-    ];
-    let allocations = districts.chain(other_allocations.map(|(name, it)| (name.to_owned(), it)));
-    let allocations: Vec<(String, &Allocation)> = allocations
-        .filter(|(_, it)| it.seats > Delegates::ZERO)
+/// A row for each part, and a column for each candidate who has a delegate.
+fn overview_tables(ranking: &Ranking, parts: &[DelegatePart]) -> Vec<Block> {
+    let seats_of = |line: &Line, part: &DelegatePart| {
+        let own_line = part.lines.iter().find(|it| it.group == line.group.as_str());
+        own_line.map_or(0, |it| it.delegates)
+    };
+    let column =
+        |count: &dyn Fn(&DelegatePart) -> u64| -> Vec<u64> { parts.iter().map(count).collect() };
+    let lines = ranking.lines().iter();
+    let mut columns: Vec<_> = lines
+        .map(|line| (line_name(line), column(&|it| seats_of(line, it))))
         .collect();
-    let rows = allocations.iter().map(|(name, it)| {
-        let seats = winning_lines.clone().map(|line| it.seats_of(&line.group));
-        let seats = seats.chain([it.open_seats(), it.seats]);
-        (false, name, seats.map(|it| it.to_string()).collect())
+    columns.push(("Open".to_owned(), column(&|it| it.open)));
+    columns.push(("Being checked".to_owned(), column(&|it| it.being_checked)));
+    columns.push(("All".to_owned(), column(&|it| it.seats)));
+    columns.retain(|(_, counts)| counts.iter().any(|it| *it > 0));
+    let (headings, counts): (Vec<String>, Vec<Vec<u64>>) = columns.into_iter().unzip();
+    let names: Vec<String> = parts.iter().map(|it| it.part.name()).collect();
+    let rows = names.iter().enumerate().map(|(index, name)| {
+        let cells = counts.iter().filter_map(|it| it.get(index));
+        (false, name, cells.map(u64::to_string).collect())
     });
-    let mut headings: Vec<String> = winning_lines.clone().map(line_name).collect();
-    headings.extend(["Open", "All"].map(str::to_owned));
-    split_tables("Delegates", &headings, &rows.collect::<Vec<_>>())
+    let sums = counts.iter().map(|it| it.iter().sum::<u64>().to_string());
+    let total_name = "Total".to_owned();
+    let rows: Vec<_> = rows.chain([(true, &total_name, sums.collect())]).collect();
+    split_tables("Delegates", &headings, &rows)
 }
 
 fn footnotes(
@@ -195,8 +201,8 @@ fn footnotes(
     contest: &Contest,
     totals: &[ResultRow],
 ) -> Vec<String> {
-    let rules = &*contest.rules;
-    let progress = contest.summary.progress();
+    let rules = &*contest.result.contest_rules;
+    let progress = contest.result.progress;
     let mut notes = Vec::new();
     if source.contests.len() > 1 {
         let [included, units] =
@@ -235,18 +241,15 @@ pub(crate) fn area_tables(
     lists_precincts: bool,
     contradicted_units: &BTreeSet<&UnitId>,
 ) -> Result<Vec<Block>, Fault> {
-    let night = &source.night;
+    let result = &source.result;
     let mut blocks = Vec::new();
-    let is_large = night.roster.real_units().count() > MAX_PRECINCTS && source.is_multi_area;
-    let with_units = lists_precincts || !is_large;
-    let listed_night =
-        with_units.then(|| Night::read(source.view, Visibility::Everything, with_units));
-    let listed_night = listed_night.transpose()?.flatten();
-    let listed_units = listed_night.and_then(|it| it.units).unwrap_or_default();
+    let is_large = result.precincts().count() > MAX_PRECINCTS && source.is_multi_area;
+    let listed_units = (lists_precincts || !is_large).then(|| result.read_rows(source.view));
+    let listed_units = listed_units.transpose()?.unwrap_or_default();
     let mut has_asterisks = false;
     for contest in &source.contests {
-        let roster = night.roster.of_contest(&night.rules, &contest.rules);
-        let counties = counties(&roster, &contest.summary);
+        let roster = &contest.result.roster;
+        let counties = counties(&contest.result);
         if is_large && counties.len() > 1 {
             blocks.extend(place_tables("County", contest, &counties));
         }
@@ -257,7 +260,7 @@ pub(crate) fn area_tables(
         let precinct = |(unit, figures): (&Unit, Option<&Figures>)| {
             let is_contradicted = contradicted_units.contains(&unit.id);
             let asterisk = if is_contradicted { "*" } else { "" };
-            let rows = figures.map(|it| rows_of(&contest.rules, it));
+            let rows = figures.map(|it| rows_of(&contest.result.rules, it));
             (source.unit_name(unit) + asterisk, rows.unwrap_or_default())
         };
         let precincts: Vec<NamedSums> = units.map(precinct).collect();
@@ -277,10 +280,12 @@ pub(crate) fn area_tables(
 
 /// A table for each figure of a caucus, or one for the result of a count, with a row for each place and the total.
 fn place_tables(noun: &str, contest: &Contest, places: &[NamedSums]) -> Vec<Block> {
-    let rules = &*contest.rules;
+    let rules = &*contest.result.contest_rules;
     let lines = contest.announcement.ranking.lines();
-    let statewide = contest.summary.results().map(|it| it.statewide.clone());
-    let total = ("Total".to_owned(), statewide.unwrap_or_default());
+    let total = (
+        "Total".to_owned(),
+        contest.result.sums(Basis::Reported).statewide.clone(),
+    );
     let (measures, sheet_wide) = match rules.award() {
         Some(_) => (Measure::all(rules), &[][..]),
         None => (vec![Measure::RankingSum], rules.form().room_columns()),
@@ -293,7 +298,7 @@ fn place_tables(noun: &str, contest: &Contest, places: &[NamedSums]) -> Vec<Bloc
     let mut blocks = Vec::new();
     for measure in measures {
         let mut heading = vec![format!("By {}", noun.to_lowercase())];
-        heading.extend(rules.contest_heading().map(|_| contest.name.clone()));
+        heading.extend(rules.contest_heading().map(|it| it.name.clone()));
         heading.extend(rules.award().map(|_| measure.name()));
         blocks.push(Block::Heading(heading.join(": ")));
         let numbers = |rows: &[ResultRow]| -> Vec<String> {
@@ -353,15 +358,14 @@ fn rows_of(rules: &SheetRules, figures: &Figures) -> Vec<ResultRow> {
 }
 
 /// Each county and pool that has a precinct.
-fn counties(roster: &Roster, summary: &Summary) -> Vec<NamedSums> {
-    let Some(results) = summary.results() else {
-        return Vec::new();
-    };
+fn counties(contest: &ContestResult) -> Vec<NamedSums> {
+    let roster = &contest.roster;
+    let results = contest.sums(Basis::Reported);
     let used_areas: BTreeSet<&str> = roster.real_units().map(|it| roster.area_of(it)).collect();
     let counties = roster.counties();
     let counties = counties.filter(|it| used_areas.contains(it.id.as_str()));
     let counties = counties.map(|it| (it.name.clone(), results.counties.get(&it.id)));
-    let pools = summary.rules().pools().iter();
+    let pools = contest.rules.pools().iter();
     let pools = pools.filter(|it| used_areas.contains(it.id.as_str()));
     let pools = pools.map(|it| (it.name.clone(), results.pools.get(&it.id)));
     let sums = |(name, rows): (_, Option<&Vec<_>>)| (name, rows.cloned().unwrap_or_default());

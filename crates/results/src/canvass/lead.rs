@@ -1,6 +1,6 @@
 //! The outlook in which every unit is open until it is checked against paper, and its sentences.
 
-use std::collections::{BTreeMap, HashMap};
+use std::collections::{BTreeMap, BTreeSet};
 
 use caucus::{
     Decision, OpenReason, Outlook, OutlookArea, Ranking, SheetRules, Standing, UnitId, UnitInput,
@@ -11,10 +11,9 @@ use serde::{Deserialize, Serialize};
 
 use super::UnitRecords;
 use super::counts::PaperCounts;
-use crate::announcement::Announcement;
 use crate::decimal::SDE_DECIMALS;
 use crate::open_precincts::OpenPrecincts;
-use crate::summary::Summary;
+use crate::{ContestResult, ElectionResult};
 
 /// Begins the last sentence of an outlook without a bound.
 const VOTERS_UNKNOWN: &str = " The number of voters is unknown";
@@ -66,7 +65,8 @@ pub struct CanvassContest {
 
 /// The precincts of one area.
 struct AreaUnits<'u> {
-    by_id: HashMap<&'u UnitId, &'u UnitRecords<'u>>,
+    /// Ascending by id.
+    units: Vec<&'u UnitRecords<'u>>,
     open_precincts: &'u OpenPrecincts,
 }
 
@@ -79,27 +79,27 @@ pub(super) struct AreaOutlooks {
 
 pub(super) fn contest_outlooks<T: Tables>(
     view: &View<'_, T>,
-    summaries: &[Summary],
+    result: &ElectionResult,
     units: &[UnitRecords<'_>],
 ) -> Result<(Lead, Vec<CanvassContest>), Fault> {
     let mut contests = Vec::new();
     let mut open_count = 0;
-    for summary in summaries {
-        let Some(contest) = summary.rules().contest_heading() else {
+    for contest in result.contests() {
+        let Some(heading) = contest.rules.contest_heading() else {
             continue;
         };
-        let has_contest = |it: &&UnitRecords<'_>| summary.roster.unit(&it.unit.id).is_some();
-        let rules = summary.rules();
+        let has_contest = |it: &&UnitRecords<'_>| contest.includes(it.unit);
+        let rules = &contest.rules;
         let contest_units = units.iter().filter(has_contest).map(|unit| UnitRecords {
             sheet: unit.sheet.as_ref().and_then(|it| it.of_contest(rules)),
             ..*unit
         });
         let contest_units: Vec<UnitRecords<'_>> = contest_units.collect();
-        let areas = area_outlooks(&view.of_contest(Some(contest.id)), summary, &contest_units)?;
+        let areas = area_outlooks(&view.of_contest(contest.id()), contest, &contest_units)?;
         open_count += usize::from(areas.can_change);
         contests.push(CanvassContest {
-            contest: contest.id.to_string(),
-            contest_name: contest.name.clone(),
+            contest: heading.id.to_string(),
+            contest_name: heading.name.clone(),
             counts: contest_units.iter().map(|unit| unit.paper.state).collect(),
             lead: areas.statewide,
             districts: areas.districts,
@@ -111,11 +111,11 @@ pub(super) fn contest_outlooks<T: Tables>(
 /// The outlook of one count as a whole, and in each district. The sheets of `units` have only this count's cells.
 pub(super) fn area_outlooks<T: Tables>(
     view: &View<'_, T>,
-    summary: &Summary,
+    contest: &ContestResult,
     units: &[UnitRecords<'_>],
 ) -> Result<AreaOutlooks, Fault> {
-    let rules = summary.rules();
-    let open_precincts = OpenPrecincts::read(view, summary)?;
+    let rules = &contest.rules;
+    let open_precincts = OpenPrecincts::read(view, contest)?;
     // An unchecked unit has the bound of a disputed one: its figures count, and all of them may change.
     let states = units.iter().map(|unit| UnitInput {
         unit: unit.unit,
@@ -127,26 +127,24 @@ pub(super) fn area_outlooks<T: Tables>(
         districts: Vec::new(),
         can_change: false,
     };
-    for outlook in &open_precincts.outlooks(summary, states)? {
-        let by_id = units.iter().map(|it| (&it.unit.id, it));
+    for outlook in &open_precincts.outlooks(contest, states)? {
         let mut area_units = AreaUnits {
-            by_id: by_id.collect(),
+            units: units.iter().collect(),
             open_precincts: &open_precincts,
         };
         match &outlook.area {
             OutlookArea::Statewide => {
-                let ranking = summary.ranking();
-                let text = |it: &Ranking| Announcement::text_without_outlook(view, summary, it);
-                let headline = ranking.as_ref().map(text).transpose()?;
-                let ranking_and_headline = ranking.zip(headline);
+                let announcement = contest.announcement.as_ref();
+                let ranking_and_headline =
+                    announcement.map(|it| (it.ranking.clone(), it.text_without_outlook()));
                 areas.statewide = Lead::new(rules, ranking_and_headline, outlook, &area_units);
                 areas.can_change = outlook.can_change;
             }
             OutlookArea::District(id) => {
-                area_units
-                    .by_id
-                    .retain(|_, it| summary.roster.district_of(rules, it.unit) == Some(id));
-                let ranking = summary.district_ranking(id);
+                let is_inside =
+                    |it: &&UnitRecords<'_>| contest.roster.district_of(rules, it.unit) == Some(id);
+                area_units.units.retain(is_inside);
+                let ranking = contest.district_ranking(id);
                 let headline = ranking.as_ref().map(Ranking::headline_text);
                 areas.districts.push(DistrictOutlook {
                     id: id.to_string(),
@@ -177,7 +175,7 @@ impl Lead {
         outlook: &Outlook,
         units: &AreaUnits<'_>,
     ) -> Self {
-        let records = units.by_id.values();
+        let records = units.units.iter();
         let mut reported_records = records.filter(|it| it.standing != Standing::NotReported);
         if reported_records.clone().next().is_none() {
             return Self::without_leader("No precinct has reported.");
@@ -244,9 +242,15 @@ fn verdict(outlook: &Outlook, units: &AreaUnits<'_>) -> String {
 
 fn causes(outlook: &Outlook, units: &AreaUnits<'_>) -> Vec<String> {
     let mut counts: BTreeMap<OpenReason, u64> = BTreeMap::new();
-    for question in &outlook.questions {
-        let paper = units.by_id.get(&question.unit).map(|it| it.paper.state);
-        let cause = match (units.open_precincts.reason(&question.unit), paper) {
+    // In the order of the units, so that a large election is read from memory only once.
+    let ids: BTreeSet<UnitId> = outlook.questions.iter().map(|it| it.unit.clone()).collect();
+    let mut records = units.units.iter().peekable();
+    for id in &ids {
+        while records.next_if(|it| it.unit.id < *id).is_some() {}
+        let paper = records
+            .next_if(|it| it.unit.id == *id)
+            .map(|it| it.paper.state);
+        let cause = match (units.open_precincts.reason(id), paper) {
             (Some(reason @ (OpenReason::Unpublished | OpenReason::Contradicted)), _) => reason,
             (_, Some(PaperState::Missing)) => OpenReason::Missing,
             (_, Some(paper)) if !paper.is_checked() => OpenReason::PaperUnchecked,

@@ -63,6 +63,12 @@ pub(crate) fn verify(expected: &ExpectedValues<'_>, bytes: &[u8]) -> Result<(), 
             }
             // It follows from the rows of `national`, which are compared.
             "national_open" => {}
+            "national_being_checked" => {
+                for (part, seats) in parse::<Object<'_>>(value)?.0 {
+                    let place = Level::NationalDelegates.with_id(part);
+                    checker.check_member(place, Field::BeingChecked.as_str(), seats)?;
+                }
+            }
             "outcome" => checker.check_outcome(&parse(value)?)?,
             "groups" => {
                 for group in parse::<Vec<Object<'_>>>(value)? {

@@ -39,6 +39,8 @@ struct SnapshotFile<'a> {
     national: BTreeMap<&'static str, Vec<NationalSeats<'a>>>,
     #[serde(skip_serializing_if = "Option::is_none")]
     national_open: Option<u64>,
+    #[serde(skip_serializing_if = "BTreeMap::is_empty")]
+    national_being_checked: BTreeMap<&'a str, u64>,
     units: Vec<Unit<'a>>,
 }
 
@@ -83,8 +85,6 @@ struct AreaRow<'a> {
     precincts_reported: u64,
     precincts_confirmed: u64,
     precincts_percent_reported: Decimal,
-    #[serde(skip_serializing_if = "std::ops::Not::not")]
-    test_line: bool,
     #[serde(skip_serializing_if = "Option::is_none")]
     fips_code: Option<&'static str>,
     results: BTreeMap<&'static str, Vec<GroupRow<'a>>>,
@@ -200,6 +200,7 @@ pub(crate) fn write(publication: &Publication) -> Result<Vec<u8>, serde_json::Er
         });
         (basis.as_str(), rows.collect())
     });
+    let in_doubt = publication.national_in_doubt.iter();
     let units = publication.unit_rows();
     let units = units.map(|(unit, row)| unit_json(publication, unit, row));
     let contest = publication.rules.contest_heading();
@@ -221,7 +222,7 @@ pub(crate) fn write(publication: &Publication) -> Result<Vec<u8>, serde_json::Er
         rules_hash: publication.rules_hash.to_hex(),
         log: log_json(publication.log_head),
         result_status: publication.file_status(),
-        certified_at: publication.certification.map(|it| it.at.to_string()),
+        certified_at: publication.certified_at.map(|it| it.to_string()),
         outcome: outcome.map(|it| JsonOutcome {
             stage: it.stage,
             text: it.text(),
@@ -236,6 +237,9 @@ pub(crate) fn write(publication: &Publication) -> Result<Vec<u8>, serde_json::Er
         areas: areas.map(|area| area_row(publication, &area)).collect(),
         national: national.collect(),
         national_open: publication.open_national_delegates(),
+        national_being_checked: in_doubt
+            .map(|(part, it)| (part.as_str(), it.get()))
+            .collect(),
         units: units.collect(),
     };
     serde_json::to_vec(&document)
@@ -264,11 +268,10 @@ fn area_row<'a>(publication: &'a Publication, area: &Area<'a>) -> AreaRow<'a> {
         counts,
         percent_reporting: Decimal(counts.percent_reporting()),
         percent_verified: Decimal(counts.percent_verified()),
-        precincts_total: area.counts_without_test_line.units,
-        precincts_reported: area.counts_without_test_line.reported,
-        precincts_confirmed: area.counts_without_test_line.verified,
-        precincts_percent_reported: Decimal(area.counts_without_test_line.percent_reporting()),
-        test_line: area.is_test_line(),
+        precincts_total: area.counts.units,
+        precincts_reported: area.counts.reported,
+        precincts_confirmed: area.counts.verified,
+        precincts_percent_reported: Decimal(area.counts.percent_reporting()),
         fips_code: publication.fips(area.place),
         results: results.collect(),
     }

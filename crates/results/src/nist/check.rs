@@ -21,7 +21,6 @@
 mod counts;
 mod tree;
 
-use std::collections::HashMap;
 use std::fmt;
 
 use caucus::words;
@@ -141,7 +140,7 @@ pub(super) fn check_contents(file: &File<'_>, problems: &mut Vec<Problem>) {
 
 /// Whether an id is valid in XML, as far as ASCII goes: letters, digits, `.`, `-` and `_`, beginning with a
 /// letter or `_`.
-fn is_xml_id(id: &str) -> bool {
+pub(super) fn is_xml_id(id: &str) -> bool {
     let is_allowed = |byte: u8| byte.is_ascii_alphanumeric() || b"._-".contains(&byte);
     id.starts_with(|first: char| first.is_ascii_alphabetic() || first == '_')
         && id.bytes().all(is_allowed)
@@ -150,23 +149,12 @@ fn is_xml_id(id: &str) -> bool {
 /// The problems of ids, references and names. It fails if the file is not JSON.
 pub(super) fn check_references(bytes: &[u8]) -> Result<Vec<Problem>, serde_json::Error> {
     let index = index_document(bytes)?;
-    let mut problems = Vec::new();
-    let mut classes: HashMap<&str, &str> = HashMap::new();
-    for (id, class) in &index.ids {
-        if !is_xml_id(id) {
-            let what = format!("`{id}` does not begin with a letter or has a forbidden character");
-            problems.push(Problem::new(ProblemKind::BadId, class, what));
-        }
-        if let Some(other) = classes.insert(id, class) {
-            let what = format!("is the id of a {other} and of a {class}");
-            problems.push(Problem::new(ProblemKind::DoubleId, id, what));
-        }
-    }
+    let mut problems = index.problems;
     for reference in &index.references {
         let allowed_classes = target_classes(&reference.field).unwrap_or_default();
         let target = &*reference.target;
-        let (kind, what) = match classes.get(target) {
-            Some(class) if allowed_classes.contains(class) => continue,
+        let (kind, what) = match index.classes.get(target).map(AsRef::as_ref) {
+            Some(class) if allowed_classes.contains(&class) => continue,
             Some(class) => (ProblemKind::WrongClass, format!("`{target}` is a {class}")),
             None => (
                 ProblemKind::Dangling,
@@ -175,11 +163,6 @@ pub(super) fn check_references(bytes: &[u8]) -> Result<Vec<Problem>, serde_json:
         };
         let place = format!("{}.{}", reference.class, reference.field);
         problems.push(Problem::new(kind, place, what));
-    }
-    problems.extend_from_slice(&index.other_mismatches);
-    for name in &index.repeated_names {
-        let what = "is repeated in one object";
-        problems.push(Problem::new(ProblemKind::DoubleName, name, what));
     }
     Ok(problems)
 }

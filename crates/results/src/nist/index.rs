@@ -5,21 +5,23 @@
 //! `other` is explained.
 
 use std::borrow::Cow;
+use std::collections::HashMap;
 use std::fmt;
 
 use serde::de::{DeserializeSeed, Deserializer, MapAccess, SeqAccess, Visitor};
 
+use super::check::is_xml_id;
 use super::{Problem, ProblemKind};
 
 /// The result of one pass.
 #[derive(Default)]
 pub(super) struct DocumentIndex<'a> {
-    /// Ids with their classes, in the order of the document.
-    pub(super) ids: Vec<(Cow<'a, str>, Cow<'a, str>)>,
+    /// The class of each id; the last one if an id is repeated.
+    pub(super) classes: HashMap<Cow<'a, str>, Cow<'a, str>>,
+    /// Without those that were right when they were read. Every count has one, so they would be most of the memory.
     pub(super) references: Vec<Reference<'a>>,
-    /// Objects whose `Other…` field does not match.
-    pub(super) other_mismatches: Vec<Problem>,
-    pub(super) repeated_names: Vec<String>,
+    /// Wrong ids, repeated names, and objects whose `Other…` field does not match.
+    pub(super) problems: Vec<Problem>,
 }
 
 pub(super) struct Reference<'a> {
@@ -148,7 +150,9 @@ impl<'a> Visitor<'a> for ValueVisitor<'_, 'a> {
         while let Some(ChildContent::Text(name)) = map.next_key_seed(ValueVisitor(self.0))? {
             let value = map.next_value_seed(ValueVisitor(self.0))?;
             if fields.iter().any(|(other, _)| *other == name) {
-                self.0.repeated_names.push(name.to_string());
+                let what = "is repeated in one object";
+                let problem = Problem::new(ProblemKind::DoubleName, &name, what);
+                self.0.problems.push(problem);
             }
             fields.push((name, value));
         }
@@ -185,20 +189,22 @@ impl<'a> DocumentIndex<'a> {
                 ),
             };
             let place = format!("{class}.{other}");
-            self.other_mismatches.push(Problem::new(kind, place, what));
+            self.problems.push(Problem::new(kind, place, what));
         }
         if let Some(id) = text("@id") {
-            self.ids.push((id, class.clone()));
+            self.add_id(id, class.clone());
         }
         for (field, value) in fields {
-            if target_classes(&field).is_none() {
+            let Some(allowed_classes) = target_classes(&field) else {
                 continue;
-            }
-            let targets = match value {
+            };
+            let mut targets = match value {
                 ChildContent::Nothing => Vec::new(),
                 ChildContent::Text(text) => vec![text],
                 ChildContent::Texts(texts) => texts,
             };
+            let is_allowed = |class: &Cow<'_, str>| allowed_classes.contains(&class.as_ref());
+            targets.retain(|target| !self.classes.get(target).is_some_and(is_allowed));
             self.references
                 .extend(targets.into_iter().map(|target| Reference {
                     class: class.clone(),
@@ -206,5 +212,19 @@ impl<'a> DocumentIndex<'a> {
                     target,
                 }));
         }
+    }
+
+    fn add_id(&mut self, id: Cow<'a, str>, class: Cow<'a, str>) {
+        if !is_xml_id(&id) {
+            let what = format!("`{id}` does not begin with a letter or has a forbidden character");
+            self.problems
+                .push(Problem::new(ProblemKind::BadId, &class, what));
+        }
+        if let Some(other) = self.classes.get(&id) {
+            let what = format!("is the id of a {other} and of a {class}");
+            self.problems
+                .push(Problem::new(ProblemKind::DoubleId, &id, what));
+        }
+        self.classes.insert(id, class);
     }
 }

@@ -72,7 +72,7 @@ pub(crate) fn write(publication: &Publication) -> Result<Vec<u8>, serde_json::Er
 }
 
 fn status(publication: &Publication, is_complete: bool) -> &'static str {
-    match publication.official_status() {
+    match publication.official {
         OfficialStatus::Certified => return "certified",
         OfficialStatus::Corrected => return "correction",
         OfficialStatus::Unofficial | OfficialStatus::Withheld => {}
@@ -99,8 +99,9 @@ fn notes(publication: &Publication) -> String {
          state-delegate-equivalents are rounded to four decimals from exact sums, and \
          county-delegates are what they are made of; none of them is a total of the others"
     });
-    let certification = publication.certification;
-    let certified = certification.map_or_default(|it| format!("; certified_at={}", it.at));
+    let certified = publication
+        .certified_at
+        .map_or_default(|it| format!("; certified_at={it}"));
     format!(
         "log_size={}; log_root_sha256={}; corrected_units={}; recounted_units={}; counts are as \
          reported{data_sets_note}{certified}",

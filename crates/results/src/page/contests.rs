@@ -1,13 +1,12 @@
 //! The contests of an election, each with its published votes and its leader.
 
-use caucus::{Cell, ContestId, ElectionRules, GroupId, Ranking, SheetRules};
-use ledger::{Fault, Tables, UnitSummary, View};
+use caucus::{Cell, ContestId, ElectionRules, Ranking};
 use serde::Serialize;
 
 use super::colours::Colours;
 use super::data_sets::to_fixed_point;
 use super::headline::Headline;
-use crate::{Announcement, Summary, Visibility, precinct_summaries};
+use crate::{ContestResult, ElectionResult};
 
 /// The contests of an election.
 #[derive(Debug, Clone, Serialize)]
@@ -64,58 +63,31 @@ struct Candidate {
 }
 
 impl Contests {
-    /// The contests of the whole election that `view` shows. `None` before the first manifest.
-    pub fn read<T: Tables>(view: &View<'_, T>, colours: &Colours) -> Result<Option<Self>, Fault> {
-        let (Some(roster), Some(rules)) = (view.shared_roster()?, view.shared_rules()?) else {
-            return Ok(None);
-        };
-        let units = if rules.has_contests() {
-            precinct_summaries(view, &roster)?
-        } else {
-            Vec::new()
-        };
-        Ok(Some(Self {
-            tree_size: view.tree_size()?.get(),
-            embargoed: view.awaits_first_publication()?,
-            listed: list(view, &rules, &units, colours)?,
-        }))
+    /// The contests of a whole election's released result.
+    pub fn new(result: &ElectionResult, colours: &Colours) -> Self {
+        Self {
+            tree_size: result.state.log_head.size.get(),
+            embargoed: result.state.awaits_first_publication,
+            listed: list(result, colours),
+        }
     }
 }
 
-/// The contests of `rules`. `units` are the precincts of the whole election.
-pub(super) fn list<T: Tables>(
-    view: &View<'_, T>,
-    rules: &SheetRules,
-    units: &[UnitSummary<'_>],
-    colours: &Colours,
-) -> Result<Vec<ListedContest>, Fault> {
-    if !rules.has_contests() {
-        return Ok(Vec::new());
-    }
-    let mut contests = Vec::new();
-    for view in view.contest_views()? {
-        let summary = Summary::from_precincts(&view, Visibility::Released, units)?;
-        let withdrawn = view.withdrawn_groups()?;
-        let Some((mut contest, summary)) =
-            summary.and_then(|it| Some((ListedContest::new(&it, &withdrawn, colours)?, it)))
-        else {
-            continue;
-        };
-        if contest.released_precincts > 0 {
-            contest.headline.announcement = Announcement::read(&view, &summary)?;
-        }
-        contests.push(contest);
-    }
-    Ok(contests)
+/// Empty unless the result lists several contests.
+pub(super) fn list(result: &ElectionResult, colours: &Colours) -> Vec<ListedContest> {
+    let contests = result.contests().filter(|_| result.rules.has_contests());
+    contests
+        .filter_map(|it| ListedContest::new(it, colours))
+        .collect()
 }
 
 impl ListedContest {
-    fn new(summary: &Summary, withdrawn: &[GroupId], colours: &Colours) -> Option<Self> {
-        let rules = summary.contest_rules()?;
-        let progress = summary.progress();
+    fn new(contest: &ContestResult, colours: &Colours) -> Option<Self> {
+        let rules = &*contest.contest_rules;
+        let progress = contest.progress;
         let heading = rules.contest_heading()?;
-        let ranking = summary.ranking();
-        let ranking = ranking.unwrap_or_else(|| Ranking::of(rules, &[], withdrawn));
+        let without_votes = Ranking::of(rules, &[], &contest.withdrawn);
+        let ranking = contest.ranking().unwrap_or(&without_votes);
         // Colours follow from all reports, and would tell who leads before anything is published.
         let is_shown = progress.included_count() > 0;
         let candidates = ranking.lines().iter().map(|line| Candidate {
@@ -128,7 +100,7 @@ impl ListedContest {
         });
         let (leaders, _) = ranking.first_place();
         let mut leaders: Vec<String> = leaders.iter().map(|it| it.group.to_string()).collect();
-        let headline = is_shown.then(|| Headline::new(rules, &ranking));
+        let headline = is_shown.then(|| Headline::of_contest(contest)).flatten();
         Some(Self {
             id: heading.id.to_string(),
             name: heading.name.clone(),

@@ -266,7 +266,7 @@ fn delegate_moves<T: Tables>(
     let has_delegates = rules.is_some_and(|it| it.national_rule().is_some());
     let summary = (has_delegates && leaves.peek().is_some())
         .then(|| Summary::read(view, Visibility::Released));
-    let progress = summary.transpose()?.flatten().map(|it| it.progress());
+    let progress = summary.transpose()?.flatten().map(|it| it.progress);
     let is_complete =
         progress.is_some_and(|it| it.unpublished == 0 && (it.not_reported == 0 || close.is_some()));
     let Some(mut scenario) = is_complete.then(|| view.scenario()).transpose()?.flatten() else {

@@ -1,10 +1,13 @@
-//! The public list of what the authority has changed since it signed the election, and of withdrawals.
+//! The public list of what the authority has changed since it signed the election, and of withdrawals and rulings.
 
 use std::cmp::Reverse;
 
-use caucus::{ContestId, EditSubject, ElectionRules, SheetRules};
+use caucus::{ContestId, EditSubject, ElectionRules, GroupId, SheetRules};
 use ledger::{Fault, Tables, View};
 use serde::Serialize;
+use tlog::LeafIndex;
+
+use crate::{ContestResult, ElectionResult, Visibility};
 
 /// A corrected name, title or telephone number, or a candidate who was added or has withdrawn.
 #[derive(Debug, Clone, Serialize)]
@@ -13,8 +16,8 @@ pub(super) struct ListedEdit {
     leaf: u64,
     /// When it was signed, in Unix seconds.
     time: u64,
-    /// `add` or `withdraw` for a candidate, or what was corrected: `group`, `contest`, `county`, `unit`, `title`,
-    /// `telephone`, or a unit's `district`.
+    /// `add`, `withdraw` or `ruling` for a candidate, or what was corrected: `group`, `contest`, `county`, `unit`,
+    /// `title`, `telephone`, or a unit's `district`.
     kind: &'static str,
     /// The id of the candidate, contest, county or unit.
     id: Option<String>,
@@ -68,21 +71,47 @@ pub(super) fn read<T: Tables>(view: &View<'_, T>) -> Result<Vec<ListedEdit>, Fau
             });
         }
     }
-    entries.extend(withdrawals(view, &rules)?);
+    let withdrawals = view.withdrawals()?;
+    entries.extend(of_candidates(view, &rules, "withdraw", withdrawals)?);
+    let winners = ruling_winners(view)?;
+    entries.extend(of_candidates(view, &rules, "ruling", winners)?);
     entries.sort_by_key(|it| Reverse(it.leaf));
     Ok(entries)
 }
 
-fn withdrawals<T: Tables>(
+/// The candidates to whom a ruling in effect gives something. While a precinct is unpublished, that could give away its
+/// figures.
+fn ruling_winners<T: Tables>(view: &View<'_, T>) -> Result<Vec<(GroupId, LeafIndex)>, Fault> {
+    let mut winners = Vec::new();
+    for contest_view in view.contest_views()? {
+        let mut rulings = contest_view.rulings()?;
+        if !rulings.is_empty()
+            && let Some(result) = ElectionResult::read(&contest_view, Visibility::Released)?
+            && let Some(ranking) = result.only_contest().and_then(ContestResult::ranking)
+            && result.progress.unpublished == 0
+        {
+            rulings.retain(|(_, ruling)| ranking.follows(ruling));
+            for (leaf, ruling) in rulings {
+                let ids = ruling.shares.keys();
+                winners.extend(ids.map(|id| (result.rules.group_in_report(id), leaf)));
+            }
+        }
+    }
+    Ok(winners)
+}
+
+/// The entries for leaves that are about one candidate each. The ids are those of reports.
+fn of_candidates<T: Tables>(
     view: &View<'_, T>,
     rules: &ElectionRules,
+    kind: &'static str,
+    acts: Vec<(GroupId, LeafIndex)>,
 ) -> Result<Vec<ListedEdit>, Fault> {
     let mut entries = Vec::new();
     let selected_contest = view.contest();
-    for (row_id, leaf) in view.withdrawals()? {
+    for (row_id, leaf) in acts {
         let contest = contest_of(rules, &EditSubject::Group(row_id.clone())).map(|(id, _)| id);
-        let contest_rules =
-            contest.map_or_else(|| rules.only_contest(), |id| rules.contest_rules(id));
+        let contest_rules = rules.rules_of(contest);
         let contest_rules =
             contest_rules.filter(|_| selected_contest.is_none() || selected_contest == contest);
         let Some((contest_rules, group)) =
@@ -96,7 +125,7 @@ fn withdrawals<T: Tables>(
         entries.push(ListedEdit {
             leaf: leaf.get(),
             time: signed_at.unwrap_or_default().get(),
-            kind: "withdraw",
+            kind,
             id: Some(row_id.to_string()),
             contest_name: contest_rules.contest_heading().map(|it| it.name.clone()),
             unit_name: None,

@@ -4,6 +4,7 @@ use caucus::{ContestRules, Ranking, ResultRow};
 use serde::Serialize;
 
 use super::data_sets::to_fixed_point;
+use crate::ContestResult;
 use crate::announcement::{Announcement, Sentence};
 
 /// Who leads in an area.
@@ -21,7 +22,7 @@ pub(super) struct Headline {
     outcome: Option<PageOutcome>,
     /// In a whole contest: the words for this stage of the night. Pages show them instead of `headline`.
     #[serde(skip_serializing_if = "Option::is_none")]
-    pub(super) announcement: Option<Announcement>,
+    announcement: Option<Announcement>,
 }
 
 #[derive(Debug, Clone, Serialize)]
@@ -32,6 +33,13 @@ struct NamedUnit {
 }
 
 impl Headline {
+    pub(super) fn of_contest(contest: &ContestResult) -> Option<Self> {
+        Some(Self {
+            announcement: contest.announcement.clone(),
+            ..Self::new(&contest.contest_rules, contest.ranking()?)
+        })
+    }
+
     pub(super) fn new(rules: &ContestRules, ranking: &Ranking) -> Self {
         let sentences = ranking.headline().into_iter().map(Sentence::from);
         let units = ranking.doubtful_units().iter().map(|unit| NamedUnit {

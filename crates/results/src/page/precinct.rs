@@ -1,57 +1,20 @@
-//! The list of all units, and one unit with everything behind its figures.
+//! One unit with everything behind its figures.
 
 use std::collections::BTreeMap;
 
-use caucus::{
-    ContestRules, FindingCode, GroupId, Ranking, ResultRow, Score, Standing, UnitId, Worksheet,
+use caucus::{FindingCode, UnitId};
+use ledger::{
+    Fault, FindingState, LeafChange, ReadAccess, Release, RosterStatus, Tables, UnitView, View,
+    WorthInputs,
 };
-use ledger::{Fault, FindingState, LeafChange, Release, Tables, UnitView, View, WorthInputs};
 use receipt::leaf::Scope;
 use serde::Serialize;
 
-use super::story::{MAX_EVENTS, recent_trail};
-use super::{Story, is_published};
+use super::story::{MAX_EVENTS, UnitAct, recent_trail};
+use super::{Story, state_word};
 use crate::canvass::overrule_reason;
 use crate::decimal::SDE_DECIMALS;
 use crate::names::area_name;
-use crate::summary::current_sheet;
-
-/// Every unit, ascending by id.
-#[derive(Debug, Clone, Serialize)]
-#[cfg_attr(test, derive(schemars::JsonSchema), schemars(rename = "PagePrecincts"))]
-pub struct Precincts {
-    /// The number of leaves that the list comes from.
-    pub tree_size: u64,
-    units: Vec<ListedUnit>,
-}
-
-#[derive(Debug, Clone, Serialize)]
-#[cfg_attr(test, derive(schemars::JsonSchema), schemars(rename = "PageListed"))]
-struct ListedUnit {
-    id: String,
-    name: String,
-    /// The id of its county or pool.
-    area: String,
-    /// `silent`, `unpublished`, or the standing of a published unit: `received`, `verified` or `held`.
-    state: &'static str,
-    /// Whether its figures are published and cannot be right.
-    impossible: bool,
-    /// Absent unless it is published, and in the list of a whole election with contests.
-    #[serde(skip_serializing_if = "Option::is_none")]
-    lead: Option<Lead>,
-}
-
-/// First place in one unit: by votes, or in an award by the people of the final alignment.
-#[derive(Debug, Clone, Serialize)]
-#[cfg_attr(test, derive(schemars::JsonSchema), schemars(rename = "PageLead"))]
-struct Lead {
-    /// The ids of the groups in first place: several in a tie, and none if no candidate has a vote.
-    groups: Vec<String>,
-    /// The votes of each of them.
-    value: u64,
-    /// The votes of all groups.
-    sum: u64,
-}
 
 /// One unit.
 #[derive(Debug, Clone, Serialize)]
@@ -67,8 +30,11 @@ pub struct Precinct {
     /// If the election has several contests: the names of those on its sheet, in the order of the paper.
     #[serde(skip_serializing_if = "Vec::is_empty")]
     contests: Vec<String>,
-    /// As in the list of units.
+    /// As in the list of units, or `closed` or `merged` if it has left that list.
     state: &'static str,
+    /// Its closing, its merges, and while it has no report its voids, the oldest first. Absent if there are none.
+    #[serde(skip_serializing_if = "Vec::is_empty")]
+    acts: Vec<UnitAct>,
     /// The publishers' reason, if they withhold it.
     withheld_because: Option<String>,
     /// The hash of its current report, in hexadecimal digits.
@@ -147,57 +113,6 @@ struct Note {
     text: String,
 }
 
-impl Precincts {
-    /// The list of the state that `view` shows. `None` before the first manifest.
-    pub fn read<T: Tables>(view: &View<'_, T>) -> Result<Option<Self>, Fault> {
-        let (Some(roster), Some(rules)) = (view.shared_roster()?, view.shared_rules()?) else {
-            return Ok(None);
-        };
-        let contest = rules.only_contest();
-        let mut units = Vec::new();
-        for summary in crate::precinct_summaries(view, &roster)? {
-            let unit = summary.unit;
-            let is_published = is_published(&summary);
-            let sheet =
-                (contest.is_some() && is_published).then(|| current_sheet(view, &unit.id, &rules));
-            let sheet = sheet.transpose()?.flatten();
-            units.push(ListedUnit {
-                id: unit.id.to_string(),
-                name: unit.name.clone(),
-                area: roster.area_of(unit).to_owned(),
-                state: state_word(summary.standing, summary.release),
-                impossible: summary.is_impossible && is_published,
-                lead: sheet.and_then(|sheet| Some(Lead::new(contest?, &sheet))),
-            });
-        }
-        Ok(Some(Self {
-            tree_size: view.tree_size()?.get(),
-            units,
-        }))
-    }
-}
-
-impl Lead {
-    fn new(rules: &ContestRules, sheet: &Worksheet) -> Self {
-        let final_columns = rules.award().map(|award| &award.inputs().last);
-        let vote_columns = final_columns.unwrap_or_else(|| rules.form().result_sum());
-        let rows = rules.groups().iter().map(|group| ResultRow {
-            group: Some(group.id.clone()),
-            numbers: Vec::new(),
-            sde: Score::zero(),
-        });
-        let votes_of = |group: &GroupId| sheet.sum_of_group(vote_columns, group);
-        let number = |row: &ResultRow| row.group.as_ref().map_or(0, votes_of);
-        let ranking = Ranking::by_number(rules, &rows.collect::<Vec<_>>(), number);
-        let (leaders, _) = ranking.first_place();
-        Self {
-            groups: leaders.iter().map(|line| line.group.to_string()).collect(),
-            value: leaders.first().map_or(0, |line| votes_of(&line.group)),
-            sum: sheet.total(vote_columns),
-        }
-    }
-}
-
 impl Precinct {
     /// The unit in the state that `view` shows, with all its contests. `None` if the roster never had it.
     pub fn read<T: Tables>(view: &View<'_, T>, id: &UnitId) -> Result<Option<Self>, Fault> {
@@ -216,8 +131,12 @@ impl Precinct {
         let Some(unit_view) = view.unit(id)? else {
             return Ok(None);
         };
+        let trail = recent_trail(view, id)?;
         let (reason, sheet) = match unit_view.release {
-            Release::Released => (None, PageSheet::read(view, worth_inputs, &unit_view)?),
+            Release::Released => (
+                None,
+                PageSheet::read(view, worth_inputs, &unit_view, &trail)?,
+            ),
             Release::Withheld => {
                 let hold = view.gate(&Scope::Unit(id.clone()))?.leaf;
                 let reason = hold.map(|hold| view.public_reason_of(hold)).transpose()?;
@@ -237,7 +156,12 @@ impl Precinct {
             area: worth_inputs.roster.area_of(unit).to_owned(),
             area_name: area_name(&worth_inputs.roster, &worth_inputs.rules, unit).to_owned(),
             contests: headings.map(|it| it.name.clone()).collect(),
-            state: state_word(unit_view.standing, unit_view.release),
+            state: match unit_view.roster_status {
+                RosterStatus::InForce => state_word(unit_view.standing, unit_view.release),
+                RosterStatus::Closed { .. } => "closed",
+                RosterStatus::Merged { .. } => "merged",
+            },
+            acts: UnitAct::of_trail(view, rules, &unit_view, &trail)?,
             withheld_because: reason.map(|reason| reason.to_string()),
             leaf_hash: unit_view.head.map(|head| head.hash.to_hex()),
             sheet,
@@ -248,18 +172,12 @@ impl Precinct {
     }
 }
 
-const fn state_word(standing: Standing, release: Release) -> &'static str {
-    match (standing, release) {
-        (Standing::NotReported, _) | (_, Release::Released) => standing.as_str(),
-        (_, Release::Withheld) => "unpublished",
-    }
-}
-
 impl PageSheet {
     fn read<T: Tables>(
         view: &View<'_, T>,
         worth_inputs: &WorthInputs,
         unit_view: &UnitView,
+        trail: &[LeafChange],
     ) -> Result<Option<Self>, Fault> {
         let (Some(worksheet), Some(source)) = (&unit_view.worksheet, &unit_view.head_source) else {
             return Ok(None);
@@ -287,7 +205,6 @@ impl PageSheet {
             let groups = question.groups().iter();
             groups.map(|it| question.group_in_report(&it.id).to_string())
         });
-        let trail = recent_trail(view, &unit_view.unit.id)?;
         Ok(Some(Self {
             answers: answers.collect(),
             rules: rules.to_string(),
@@ -302,8 +219,8 @@ impl PageSheet {
             findings: findings(unit_view),
             figures_leaf: source.figures_leaf.get(),
             agreeing: unit_view.confirmations.iter().map(|it| it.get()).collect(),
-            notes: notes(view, &trail)?,
-            story: Story::of_trail(view, unit_view, &trail)?,
+            notes: notes(view, trail)?,
+            story: Story::of_trail(view, unit_view, trail)?,
         }))
     }
 }
@@ -336,16 +253,21 @@ fn findings(unit: &UnitView) -> Vec<Finding> {
     findings.map(Finding::new).collect()
 }
 
+/// A trail also has the acts about a county or about everything. Under an embargo these can reveal other units' figures.
 fn notes<T: Tables>(view: &View<'_, T>, trail: &[LeafChange]) -> Result<Vec<Note>, Fault> {
-    let newest = trail.iter().skip(trail.len().saturating_sub(MAX_EVENTS));
-    let notes = newest.map(|change| {
+    let is_embargoed = view.is_embargoed()?;
+    let mut notes = Vec::new();
+    for change in trail.iter().skip(trail.len().saturating_sub(MAX_EVENTS)) {
+        if is_embargoed && !view.may_read(&ReadAccess::Nothing, change.leaf.index)? {
+            continue;
+        }
         let text = view.leaf(change.leaf.index)?.unwrap_or_default();
-        Ok(Note {
+        notes.push(Note {
             leaf: change.leaf.index.get(),
             kind: change.kind.as_str(),
             signers: change.signers.len(),
             text: String::from_utf8_lossy(&text).into_owned(),
-        })
-    });
-    notes.collect()
+        });
+    }
+    Ok(notes)
 }

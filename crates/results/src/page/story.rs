@@ -4,9 +4,9 @@
 use std::slice;
 
 use caucus::{Difference, ElectionRules, FindingCode, SheetRules, UnitId, Worksheet};
-use ledger::{Fault, LeafChange, Tables, UnitEvent, UnitView, View};
+use ledger::{Fault, LeafChange, Release, RosterStatus, Tables, UnitEvent, UnitView, View};
 use receipt::Leaf;
-use receipt::leaf::{Channel, YesNo};
+use receipt::leaf::{Channel, LeafKind, RosterEdit, YesNo};
 use serde::Serialize;
 use tlog::LeafIndex;
 
@@ -61,6 +61,105 @@ pub struct StoryCell {
     pub before: u64,
     /// The later figure.
     pub after: u64,
+}
+
+/// An act that took a unit's report out of the results, closed the unit, or merged it with another.
+#[derive(Debug, Clone, Serialize)]
+#[cfg_attr(test, derive(schemars::JsonSchema), schemars(rename = "PageUnitAct"))]
+pub(super) struct UnitAct {
+    /// `voided`, `closed`, `merged` into the other unit, or `joined` by it.
+    kind: &'static str,
+    /// The time that its signers state, in Unix seconds.
+    time: u64,
+    /// The signers' reason. Null if it could quote figures that are not published.
+    reason: Option<String>,
+    /// In a merge: the id of the other unit.
+    other_id: Option<String>,
+    other_name: Option<String>,
+    /// The figures that a void took out of the published totals. Empty if they may not be shown.
+    cells: Vec<StoryCell>,
+    /// The text of the rule file that names these cells. Null without any.
+    rules: Option<String>,
+}
+
+impl UnitAct {
+    const KINDS: [(UnitEvent, &str); 4] = [
+        (UnitEvent::Voided, "voided"),
+        (UnitEvent::Closed, "closed"),
+        (UnitEvent::Merged, "merged"),
+        (UnitEvent::Joined, "joined"),
+    ];
+
+    /// The oldest first. Once a unit has a report again, only its [`Story`] tells of a void.
+    pub(super) fn of_trail<T: Tables>(
+        view: &View<'_, T>,
+        rules: &ElectionRules,
+        unit_view: &UnitView,
+        trail: &[LeafChange],
+    ) -> Result<Vec<Self>, Fault> {
+        // A unit that is published now has been so at least since its last publish.
+        let last_publish = trail.iter().rfind(|it| it.kind == LeafKind::Publish);
+        let shown_since = last_publish.filter(|_| {
+            unit_view.release == Release::Released
+                && unit_view.roster_status == RosterStatus::InForce
+        });
+        let mut acts = Vec::new();
+        for change in trail {
+            let Some(own_change) = change.units.first() else {
+                continue;
+            };
+            let mut kinds = Self::KINDS.into_iter();
+            let kind = kinds.find(|(event, _)| own_change.events.contains(event));
+            let Some((event, kind)) = kind else { continue };
+            let is_void = event == UnitEvent::Voided;
+            if is_void && unit_view.head.is_some() {
+                continue;
+            }
+            let index = change.leaf.index;
+            let other = merge_partner(view, index, &unit_view.unit.id)?;
+            let is_hidden = other.iter().chain([unit_view]).any(has_withheld_report);
+            let reason = view.public_reason_of(index)?.filter(|_| !is_hidden);
+            let was_shown = is_void && shown_since.is_some_and(|it| it.leaf.index < index);
+            let report = own_change.before.head.filter(|_| was_shown);
+            let figures = report.map_or(Ok(None), |head| view.figures_of(&head))?;
+            acts.push(Self {
+                kind,
+                time: change.signed_at.unwrap_or_default().get(),
+                reason: reason.map(|it| it.to_string()),
+                other_id: other.as_ref().map(|it| it.unit.id.to_string()),
+                other_name: other.map(|it| it.unit.name),
+                rules: figures.is_some().then(|| rules.to_string()),
+                cells: figures.map_or_default(|it| voided_cells(rules, &it)),
+            });
+        }
+        Ok(acts)
+    }
+}
+
+/// The other unit, if this leaf merges two.
+fn merge_partner<T: Tables>(
+    view: &View<'_, T>,
+    index: LeafIndex,
+    id: &UnitId,
+) -> Result<Option<UnitView>, Fault> {
+    let leaf = view.parsed_leaf(index)?;
+    if let Leaf::Roster(change) = &*leaf
+        && let RosterEdit::Merge { from, into, .. } = &change.edit
+    {
+        return view.unit(if from == id { into } else { from });
+    }
+    Ok(None)
+}
+
+/// A report that does not count has figures too.
+fn has_withheld_report(unit: &UnitView) -> bool {
+    let has_report = unit.head.is_some() || !unit.other_records.is_empty();
+    has_report && unit.release == Release::Withheld
+}
+
+fn voided_cells(rules: &ElectionRules, figures: &Worksheet) -> Vec<StoryCell> {
+    let zeros: Worksheet = Worksheet::new(rules.cells().map(|cell| (cell, 0)), Vec::new());
+    story_cells(rules, caucus::differences(rules, figures, &zeros))
 }
 
 impl Story {

@@ -4,9 +4,9 @@ use std::collections::{BTreeMap, BTreeSet};
 use std::num::NonZeroUsize;
 
 use caucus::{
-    ColumnId, ContestRules, DelegateRule, Ranking, ResultRow, Roster, SheetRules, Standing, Unit,
+    Basis, ColumnId, ContestRules, DelegateRule, Part, Ranking, ResultRow, Roster, SheetRules, Unit,
 };
-use ledger::{Fault, Release, Tables, UnitSummary, View};
+use ledger::{Fault, Tables, View};
 use receipt::ElectionKind;
 use receipt::leaf::Scope;
 use serde::Serialize;
@@ -16,11 +16,9 @@ use super::colours::Colours;
 use super::contests::{self, ListedContest};
 use super::data_sets::{self, DataSet, GroupOrder};
 use super::headline::{CountySupport, Headline};
-use super::is_published;
 use crate::canvass::PaperCounts;
 use crate::map::CountyMap;
-use crate::summary::current_sheet;
-use crate::{Announcement, District, Progress, Summary, Visibility, precinct_summaries};
+use crate::{ContestResult, DelegatePart, ElectionResult, PrecinctState, Progress, Summary};
 
 /// The first screen of the results page. For a whole election with contests it has `contests` instead of `groups`,
 /// `room` and values.
@@ -90,6 +88,9 @@ pub struct Totals {
     /// In a count with national delegates: the rule that divides them, in English.
     #[serde(skip_serializing_if = "Option::is_none")]
     national_rule: Option<String>,
+    /// The parts of the national delegates; absent if there are none, and while no vote is published.
+    #[serde(skip_serializing_if = "Vec::is_empty")]
+    delegates: Vec<DelegatePart>,
     /// How many precincts were closed without a report; absent if none was. `progress` leaves them out.
     #[serde(skip_serializing_if = "Option::is_none")]
     not_met: Option<NonZeroUsize>,
@@ -119,6 +120,16 @@ pub struct Counties {
     not_met: Vec<String>,
 }
 
+/// A district with its own national delegates.
+#[derive(Debug, Clone, Serialize)]
+#[cfg_attr(test, derive(schemars::JsonSchema), schemars(rename = "PageDistrict"))]
+struct District {
+    /// Its id.
+    id: String,
+    #[serde(flatten)]
+    table: DelegatePart,
+}
+
 #[derive(Debug, Clone, Serialize)]
 #[cfg_attr(test, derive(schemars::JsonSchema), schemars(rename = "PageCertified"))]
 struct Certification {
@@ -140,7 +151,7 @@ struct Group {
     withdrawn: bool,
     /// False for write-ins, abstentions, and the lines that are marked as no candidates.
     can_lead: bool,
-    /// Its national delegates, by these results.
+    /// Its national delegates by these results, without those that are being checked.
     national: u64,
     /// Its share in percent, as it is printed; empty if it has none.
     #[serde(skip_serializing_if = "Option::is_none")]
@@ -194,81 +205,77 @@ struct Hold {
 }
 
 impl Totals {
-    /// The totals of the state that `view` shows. `None` before the first manifest. The caller adds `time_zone` and
-    /// `paper`.
-    pub fn read<T: Tables>(view: &View<'_, T>, colours: &Colours) -> Result<Option<Self>, Fault> {
-        let size = view.tree_size()?;
-        let (Some(manifest), Some(roster), Some(rules)) = (
-            view.manifest_at(size)?,
-            view.shared_roster()?,
-            view.shared_rules()?,
-        ) else {
-            return Ok(None);
-        };
-        let units = precinct_summaries(view, &roster)?;
-        let Some(summary) = Summary::from_precincts(view, Visibility::Released, &units)? else {
-            return Ok(None);
-        };
-        let contest = summary.contest_rules();
-        let national_rule = contest.and_then(ContestRules::national_rule);
-        let results = summary.results();
-        let statewide = results.map(|it| &it.statewide).zip(summary.ranking());
-        let mut whole_area = Area::new(contest, ("", ""), &units, statewide);
-        if !whole_area.values.is_empty() {
-            whole_area.headline.announcement = Announcement::read(view, &summary)?;
+    /// The totals of a released result. The caller adds `time_zone` and `paper`.
+    pub fn new(result: &ElectionResult, colours: &Colours) -> Self {
+        let state = &result.state;
+        let rules = &result.rules;
+        let contest = result.only_contest();
+        let contest_rules = contest.map(|it| &*it.contest_rules);
+        let national_rule = contest_rules.and_then(ContestRules::national_rule);
+        let ranking = contest.and_then(ContestResult::ranking);
+        let rows = contest.map(|it| &it.sums(Basis::Reported).statewide);
+        let mut whole = Area::new(
+            contest_rules,
+            ("", ""),
+            result.progress,
+            rows.zip(ranking.cloned()),
+        );
+        let has_values = !whole.values.is_empty();
+        if let Some(headline) = contest
+            .filter(|_| has_values)
+            .and_then(Headline::of_contest)
+        {
+            whole.headline = headline;
         }
-        let contests = contests::list(view, &rules, &units, colours)?;
-        let colours = (!whole_area.values.is_empty()).then_some(colours);
-        Ok(Some(Self {
-            election: manifest.header.election.to_string(),
+        Self {
+            election: state.election.to_string(),
             title: rules.title().to_owned(),
             contest: rules.contest_heading().map(|it| it.id.to_string()),
             contest_name: rules.contest_heading().map(|it| it.name.clone()),
-            contests,
+            contests: contests::list(result, colours),
             each_contest: Vec::new(),
-            rehearsal: manifest.kind == ElectionKind::Rehearsal,
-            tree_size: size.get(),
+            rehearsal: state.kind == ElectionKind::Rehearsal,
+            tree_size: state.log_head.size.get(),
             time_zone: None,
             paper: None,
             first_results: rules.first_results_time().map(ToString::to_string),
-            embargoed: view.awaits_first_publication()?,
-            log_closed: view.is_embargoed()?,
-            all_or_nothing: view.is_wholly_embargoed()?,
-            certified: view.certification()?.map(|it| Certification {
+            embargoed: state.awaits_first_publication,
+            log_closed: state.is_embargoed,
+            all_or_nothing: state.is_wholly_embargoed,
+            certified: state.certification.map(|it| Certification {
                 leaf: it.leaf.get(),
                 time: it.signed_at.get(),
                 corrected: it.has_changed_since,
             }),
-            revoked_certification: view.revoked_certification()?.map(LeafIndex::get),
-            recovered: view.recovery()?.map(|it| it.signed_at.get()),
-            official: summary.official_status().as_str(),
-            question: contest.is_some_and(ContestRules::is_question),
-            split: contest.is_some_and(ContestRules::is_split),
-            sets: DataSet::all(&rules),
-            columns: column_names(&rules),
-            groups: groups(view, &summary, colours)?,
-            sheet_wide: sheet_wide_totals(view, &summary, &units)?,
+            revoked_certification: state.revoked_certification.map(LeafIndex::get),
+            recovered: state.recovery.map(|it| it.signed_at.get()),
+            official: result.official.as_str(),
+            question: contest_rules.is_some_and(ContestRules::is_question),
+            split: contest_rules.is_some_and(ContestRules::is_split),
+            sets: DataSet::all(rules),
+            columns: column_names(rules),
+            groups: contest.map_or_default(|it| groups(it, has_values.then_some(colours))),
+            sheet_wide: contest.map_or_default(sheet_wide_totals),
             national: national_rule.map_or(0, |it| it.total().get()),
-            not_met: NonZeroUsize::new(view.closed_units()?.len()),
-            national_rule: contest
+            delegates: contest.map_or_default(|it| it.delegate_parts().to_vec()),
+            not_met: NonZeroUsize::new(result.closed_units().count()),
+            national_rule: contest_rules
                 .and_then(ContestRules::delegate_rule_of_count)
                 .map(DelegateRule::in_words),
-            whole: whole_area,
-            withheld: active_holds(view, &units)?,
-        }))
+            whole,
+            withheld: active_holds(result),
+        }
     }
 
-    /// As [`Self::read`], without colours, and with the totals of each contest.
-    pub fn for_publishers<T: Tables>(view: &View<'_, T>) -> Result<Option<Self>, Fault> {
+    /// As [`Self::new`], without colours, and with the totals of each contest.
+    pub fn for_publishers(result: &ElectionResult) -> Self {
         let colours = Colours::default();
-        let mut totals = Self::read(view, &colours)?;
-        if let Some(whole_area) = totals.as_mut().filter(|it| !it.contests.is_empty()) {
-            for contest_view in view.contest_views()? {
-                let totals = Self::read(&contest_view, &colours)?;
-                whole_area.each_contest.extend(totals);
-            }
+        let contests = result.contests().filter(|_| result.rules.has_contests());
+        let contests = contests.filter_map(|it| result.of_contest(it.id()));
+        Self {
+            each_contest: contests.map(|it| Self::new(&it, &colours)).collect(),
+            ..Self::new(result, &colours)
         }
-        Ok(totals)
     }
 
     /// Adds the reasons of holds, which the public does not get under an embargo.
@@ -283,64 +290,75 @@ impl Totals {
 }
 
 impl Counties {
-    /// The areas of the state that `view` shows. `None` before the first manifest.
-    pub fn read<T: Tables>(view: &View<'_, T>) -> Result<Option<Self>, Fault> {
-        let (Some(roster), Some(rules)) = (view.shared_roster()?, view.shared_rules()?) else {
-            return Ok(None);
-        };
-        let mut units: BTreeMap<(&str, &str), Vec<&UnitSummary<'_>>> = BTreeMap::new();
-        let unit_summaries = precinct_summaries(view, &roster)?;
-        let Some(summary) = Summary::from_precincts(view, Visibility::Released, &unit_summaries)?
-        else {
-            return Ok(None);
-        };
-        for unit_summary in &unit_summaries {
-            let unit = unit_summary.unit;
-            let area = (unit.kind.as_str(), roster.area_of(unit));
-            units.entry(area).or_default().push(unit_summary);
+    /// The areas of a released result.
+    pub fn new(result: &ElectionResult) -> Self {
+        let roster = &result.roster;
+        let rules = &result.rules;
+        let mut units: BTreeMap<(&str, &str), Vec<PrecinctState<'_>>> = BTreeMap::new();
+        for precinct in result.precincts() {
+            let area = (precinct.unit.kind.as_str(), roster.area_of(precinct.unit));
+            units.entry(area).or_default().push(precinct);
         }
-        let contest = summary.contest_rules();
+        let contest = result.only_contest();
+        let contest_rules = contest.map(|it| &*it.contest_rules);
+        let sums = contest
+            .filter(|it| it.ranking().is_some())
+            .map(|it| it.sums(Basis::Reported));
         let area = |kind, id: &str, name: &str, rows| {
-            let units = units.get(&(kind, id))?;
-            let unit_rules = units.iter().map(|it| rules.of_unit(it.unit));
-            let with_contests = unit_rules.filter(|it| it.has_contests());
+            let mut progress = Progress::default();
+            let mut sheets = BTreeMap::new();
+            for precinct in units.get(&(kind, id))? {
+                progress.add(precinct);
+                sheets.insert(precinct.unit.sheet_id(), rules.of_unit(precinct.unit));
+            }
+            let with_contests = sheets.into_values().filter(|it| it.has_contests());
             let ids = with_contests.flat_map(contests::ids);
             Some(Area {
                 contests: ids.map(|id| id.to_string()).collect(),
-                ..Area::new(contest, (id, name), units.iter().copied(), rows)
+                ..Area::new(contest_rules, (id, name), progress, rows)
             })
         };
         // A contest of a few counties is drawn on the map of the whole election.
-        let whole_roster = view.of_contest(None).shared_roster()?;
-        let map = whole_roster.as_ref().and_then(|it| CountyMap::of(it).ok());
+        let whole_roster = &result.state.whole_roster;
+        let map = CountyMap::of(whole_roster).ok();
         let counties = roster.counties().filter_map(|it| {
-            let rows = summary.results().and_then(|all| all.counties.get(&it.id));
-            let ranked_rows = rows.zip(summary.county_ranking(&it.id));
+            let rows = sums.and_then(|all| all.counties.get(&it.id));
+            let ranked_rows = rows.and_then(|rows| Some((rows, contest?.county_ranking(&it.id)?)));
             Some(Area {
                 outline: map.as_ref().and_then(|map| map.fips_code(&it.id)),
-                support: rows.and_then(|rows| CountySupport::new(contest?, rows)),
+                support: rows.and_then(|rows| CountySupport::new(contest_rules?, rows)),
                 ..area("precinct", it.id.as_str(), &it.name, ranked_rows)?
             })
         });
         let pools = rules.pools().iter().filter_map(|it| {
-            let rows = summary.results().and_then(|all| all.pools.get(&it.id));
-            let ranked_rows = rows.zip(summary.pool_ranking(&it.id));
+            let rows = sums.and_then(|all| all.pools.get(&it.id));
+            let ranked_rows = rows.and_then(|rows| Some((rows, contest?.pool_ranking(&it.id)?)));
             area("satellite", it.id.as_str(), &it.name, ranked_rows)
         });
-        let closed_units = view.closed_units()?;
-        let not_met = closed_units.iter().zip(whole_roster.iter().cycle());
-        let not_met = not_met.map(|(unit, roster)| name_with_area(roster, &rules, unit));
-        let is_shown = summary.progress().included_count() > 0;
-        let districts = is_shown.then(|| District::all(&summary));
-        Ok(Some(Self {
-            districts: districts.unwrap_or_default(),
+        let not_met = result
+            .closed_units()
+            .map(|unit| name_with_area(whole_roster, rules, unit));
+        Self {
+            districts: contest.map_or_default(districts),
             not_met: not_met.collect(),
-            tree_size: view.tree_size()?.get(),
+            tree_size: result.state.log_head.size.get(),
             areas: counties.collect(),
             joined: Vec::new(),
             pools: pools.collect(),
-        }))
+        }
     }
+}
+
+fn districts(contest: &ContestResult) -> Vec<District> {
+    let parts = contest.delegate_parts().iter();
+    let districts = parts.filter_map(|table| match &table.part {
+        Part::District(id) if !id.is_statewide() => Some(District {
+            id: id.to_string(),
+            table: table.clone(),
+        }),
+        Part::District(_) | Part::Seats | Part::AtLarge | Part::PartyLeaders => None,
+    });
+    districts.collect()
 }
 
 fn name_with_area(roster: &Roster, rules: &SheetRules, unit: &Unit) -> String {
@@ -352,21 +370,18 @@ fn name_with_area(roster: &Roster, rules: &SheetRules, unit: &Unit) -> String {
 
 impl Area {
     /// Until a precinct is published, it has only `progress`.
-    fn new<'u>(
+    fn new(
         contest: Option<&ContestRules>,
         (id, name): (&str, &str),
-        units: impl IntoIterator<Item = &'u UnitSummary<'u>>,
+        progress: Progress,
         ranked_rows: Option<(&Vec<ResultRow>, Ranking)>,
     ) -> Self {
         let mut area = Self {
             id: id.to_owned(),
             name: name.to_owned(),
+            progress,
             ..Self::default()
         };
-        for unit in units {
-            let progress = &mut area.progress;
-            progress.add_unit(unit.standing, is_published(unit), unit.is_impossible);
-        }
         if area.progress.included_count() > 0
             && let Some((rules, (rows, ranking))) = contest.zip(ranked_rows)
         {
@@ -389,103 +404,66 @@ fn column_names(rules: &SheetRules) -> BTreeMap<String, String> {
     names.collect()
 }
 
-fn groups<T: Tables>(
-    view: &View<'_, T>,
-    summary: &Summary,
-    colours: Option<&Colours>,
-) -> Result<Vec<Group>, Fault> {
-    let Some(rules) = summary.contest_rules() else {
-        return Ok(Vec::new());
-    };
-    let withdrawn = view.withdrawn_groups()?;
-    let ranking = summary.ranking();
-    let national = ranking.as_ref().and_then(Ranking::delegates);
+fn groups(contest: &ContestResult, colours: Option<&Colours>) -> Vec<Group> {
+    let rules = &contest.contest_rules;
+    let ranking = contest.ranking();
+    let national = ranking.and_then(Ranking::delegates);
     let groups = rules.groups().iter().map(|group| Group {
         id: group.id.to_string(),
         name: group.name.clone(),
         colour: colours.and_then(|colours| colours.number_of(&rules.group_in_report(&group.id))),
-        withdrawn: withdrawn.contains(&group.id),
+        withdrawn: contest.withdrawn.contains(&group.id),
         can_lead: rules.can_lead(&group.id),
-        national: national
-            .as_ref()
-            .map_or(0, |it| it.seats_of(&group.id).get()),
-        share: ranking
-            .as_ref()
-            .map(|it| it.share_of(&group.id).unwrap_or_default()),
+        national: national.map_or(0, |it| it.seats_of(&group.id).get()),
+        share: ranking.map(|it| it.share_of(&group.id).unwrap_or_default()),
     });
-    Ok(groups.collect())
+    groups.collect()
 }
 
-fn sheet_wide_totals<T: Tables>(
-    view: &View<'_, T>,
-    summary: &Summary,
-    units: &[UnitSummary<'_>],
-) -> Result<Vec<SheetWideTotal>, Fault> {
-    let Some(rules) = summary.contest_rules().filter(|it| it.award().is_none()) else {
-        return Ok(Vec::new());
-    };
-    let mut rows = summary.results().into_iter().flat_map(|it| &it.statewide);
+fn sheet_wide_totals(contest: &ContestResult) -> Vec<SheetWideTotal> {
+    let rules = &contest.contest_rules;
+    let mut rows = contest.sums(Basis::Reported).statewide.iter();
     let sums = rows.find(|row| row.group.is_none()).map(|row| &row.numbers);
-    let mut sheets = Vec::new();
-    for precinct in units {
-        if precinct.is_impossible && is_published(precinct) {
-            sheets.extend(current_sheet(view, &precinct.unit.id, rules)?);
-        }
-    }
     let columns = rules.form().room_columns().iter().enumerate();
-    let columns = columns.filter(|(_, column)| rules.has_total_of(column.id));
+    let columns =
+        columns.filter(|(_, column)| rules.award().is_none() && rules.has_total_of(column.id));
     let totals = columns.map(|(index, column)| {
-        let numbers = sheets.iter().map(|sheet| sheet.number(column.id, None));
+        let sheets = contest.impossible_sheets.iter();
         SheetWideTotal {
             name: column.name.clone(),
             value: sums.and_then(|it| it.get(index)).copied().unwrap_or(0),
-            impossible: numbers.fold(0, u64::saturating_add),
+            impossible: sheets
+                .map(|it| it.number(column.id, None))
+                .fold(0, u64::saturating_add),
         }
     });
-    Ok(totals.collect())
+    totals.collect()
 }
 
-/// The holds that decide about a unit, in the order of the log. They count only `contest_units`. A contest also lists the
-/// holds of other precincts, because its page can show cached documents about them.
-fn active_holds<T: Tables>(
-    view: &View<'_, T>,
-    contest_units: &[UnitSummary<'_>],
-) -> Result<Vec<Hold>, Fault> {
-    let Some(roster) = view.of_contest(None).shared_roster()? else {
-        return Ok(Vec::new());
-    };
-    let all_units = match view.contest() {
-        Some(_) => precinct_summaries(view, &roster)?,
-        None => Vec::new(),
-    };
-    let other_units = all_units.iter().map(|unit| (unit, false));
-    let own_units = contest_units.iter();
-    let units =
-        other_units.chain(own_units.map(|unit| (unit, unit.standing != Standing::NotReported)));
-    let mut scope_holds = BTreeMap::new();
-    for (unit, is_counted) in units.filter(|(it, _)| it.release == Release::Withheld) {
-        if let Some((scope, leaf)) = &unit.decided_by {
-            let scope = scope.of_whole_county(&roster);
-            let (_, units) = scope_holds.entry(scope).or_insert((*leaf, 0));
-            *units += u64::from(is_counted);
-        }
-    }
-    let mut scope_holds = Vec::from_iter(scope_holds);
-    scope_holds.sort_by_key(|(_, (leaf, _))| *leaf);
-    let holds = scope_holds.into_iter().map(|(scope, (leaf, units))| {
-        let name = match &scope {
+/// The holds that decide about a precinct, in the order of the log. They count only the summary's precincts. A contest
+/// also lists the holds of other precincts, because its page can show cached documents about them.
+fn active_holds(summary: &Summary) -> Vec<Hold> {
+    let roster = &summary.state.whole_roster;
+    let holds = summary.state.holds.iter().map(|hold| {
+        let name = match &hold.scope {
             Scope::All => None,
             Scope::County(id) => roster.county(id).map(|county| &county.name),
             Scope::Unit(id) => roster.unit(id).map(|unit| &unit.name),
         };
-        let reason = view.public_reason_of(leaf)?;
-        Ok(Hold {
-            scope: scope.to_string(),
+        Hold {
+            scope: hold.scope.to_string(),
             name: name.cloned().unwrap_or_default(),
-            reason: reason.map_or_default(|it| it.to_string()),
-            units,
-            leaf: leaf.get(),
-        })
+            reason: hold.reason.as_ref().map_or_default(ToString::to_string),
+            units: 0,
+            leaf: hold.leaf.get(),
+        }
     });
-    holds.collect()
+    let mut holds: Vec<Hold> = holds.collect();
+    for precinct in summary.precincts().filter(PrecinctState::has_reported) {
+        if let Some(hold) = precinct.hold.and_then(|it| holds.get_mut(it)) {
+            hold.units += 1;
+        }
+    }
+    holds.sort_by_key(|it| it.leaf);
+    holds
 }

@@ -4,7 +4,7 @@ use caucus::{ElectionRules, FindingCode, Roster, Worksheet};
 use receipt::Leaf;
 use receipt::leaf::{Close, Decision, Earlier, Revoke, Role, Scope};
 use results::page::Counties;
-use results::{Announcement, Download, Format, Visibility};
+use results::{Download, Format};
 use serde_json::{Value, json};
 use testkit::Person;
 
@@ -76,10 +76,12 @@ fn revoke(poll: &mut Poll, role: Role) {
 }
 
 pub(crate) fn outcome_text(poll: &Poll) -> String {
-    Announcement::of_contests(&poll.view(), Visibility::Released).unwrap()[0].text()
+    let result = poll.released();
+    let outcomes: Vec<_> = result.announcements().collect();
+    outcomes[0].text()
 }
 
-fn file(poll: &Poll, format: Format) -> Value {
+pub(crate) fn file(poll: &Poll, format: Format) -> Value {
     serde_json::from_str(&poll.file(Download::Data(format))).unwrap()
 }
 
@@ -125,7 +127,7 @@ fn question_passes_so_far_then_fails_and_a_correction_stands_beside_that() {
         outcome_fields(&poll),
         json!(["certified", [], false, true, false])
     );
-    let counties = json!(Counties::read(&poll.view()).unwrap());
+    let counties = json!(Counties::new(&poll.released()));
     let support = |at: usize| &counties["counties"][at]["support"];
     assert_eq!(
         support(0),
@@ -183,11 +185,8 @@ fn files_name_the_winner_and_count_precincts_without_the_test_line() {
         "precincts_percent_reported",
     ]
     .map(|it| &areas[0][it]);
-    assert_eq!(json!(state), json!([4, 3, 2, 66.66]));
-    assert_eq!(
-        json!([areas[1]["test_line"], areas[2]["fips_code"]]),
-        json!([true, "04007"])
-    );
+    assert_eq!(json!(state), json!([3, 3, 2, 66.66]));
+    assert_eq!(areas[1]["fips_code"], "04007");
     let candidates = &file(&poll, Format::Nist)["Election"][0]["Candidate"];
     assert_eq!(
         json!([0, 1].map(|at| &candidates[at]["PostElectionStatus"])),
@@ -209,6 +208,45 @@ fn files_name_the_winner_and_count_precincts_without_the_test_line() {
         );
         assert!(table.contains(",04027,"));
     }
+}
+
+#[test]
+fn corrected_headline_names_the_first_place_if_no_delegate_moves() {
+    let mut poll = published_poll(&format!(
+        "delegates at-large 4\ndelegates rounding largest-fraction\n{RACE}"
+    ));
+    report(&mut poll, "library", [100, 114]);
+    report(&mut poll, "depot", [5, 5]);
+    report(&mut poll, "hall", [5, 5]);
+    certify(&mut poll);
+    assert_eq!(
+        outcome_text(&poll),
+        "Delegates: Ana Ruiz 2, Jo Park 2. Ana Ruiz has the most votes, 14 more than Jo Park."
+    );
+
+    poll.adopt("library", sheet(&poll, &[220, 0, 120, 100]));
+    assert_eq!(
+        outcome_text(&poll),
+        "Ana Ruiz was certified first. A correction in Library gives another outcome, which is not certified. \
+         It puts Jo Park first instead of Ana Ruiz. No delegate moves. Jo Park leads Ana Ruiz by 20 votes."
+    );
+    assert_eq!(
+        outcome_fields(&poll),
+        json!(["corrected", [], null, false, false])
+    );
+    let title = &poll.totals()["whole"]["announcement"]["sentences"][0];
+    assert_eq!(
+        json!([title["kind"], title["names"]]),
+        json!(["certified_first", ["Ana Ruiz"]])
+    );
+
+    poll.adopt("library", sheet(&poll, &[220, 0, 160, 60]));
+    let text = outcome_text(&poll);
+    assert!(
+        text.starts_with("Certified: Delegates: Ana Ruiz 2, Jo Park 2.")
+            && text.contains("instead of Ana Ruiz. 1 delegate moves from Ana Ruiz to Jo Park."),
+        "{text}"
+    );
 }
 
 #[test]

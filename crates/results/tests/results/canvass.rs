@@ -17,7 +17,7 @@ use serde_json::json;
 use testkit::{Person, shared_data};
 use tlog::{LeafHash, LeafIndex};
 
-use crate::poll::{Poll, reason, unit_id};
+use crate::poll::{Poll, reason, result_of, unit_id};
 
 /// The votes that Polk 1 has reported, and others.
 const REPORTED: [u64; 3] = [7, 5, 0];
@@ -93,8 +93,9 @@ impl Poll {
         self.record_by_role(&Leaf::Revoke(revoke), Role::Registrar);
     }
 
-    fn canvass(&self, visibility: Visibility) -> Canvass {
-        Canvass::read(&self.view(), visibility).unwrap().unwrap()
+    pub(crate) fn canvass(&self, visibility: Visibility) -> Canvass {
+        let view = self.view();
+        Canvass::read(&view, &result_of(&view, visibility)).unwrap()
     }
 
     fn outlook(&self) -> String {

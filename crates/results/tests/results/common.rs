@@ -7,7 +7,8 @@ use caucus::{
     Worksheet, findings, recompute_award, unit_sdes,
 };
 use results::{
-    Day, Figures, Head, Issuer, LogHead, Mark, Moment, Publication, ShownReport, UnitRow,
+    Day, Figures, Head, Issuer, LogHead, Mark, Moment, OfficialStatus, Publication, ShownReport,
+    UnitRow,
 };
 use testkit::Night;
 use tlog::{LeafHash, LeafIndex, TreeSize, sha256};
@@ -57,20 +58,13 @@ pub(crate) fn publication(night: &Night, stage: impl Fn(usize) -> UnitStage) -> 
     let totals = totals(night, &stages, &sheets);
     let units = night.roster.units().map(|unit| {
         let (position, stage) = *stages.get(&unit.id).unwrap_or(&(0, UnitStage::NotReported));
-        let report = report(
-            night,
-            &totals,
-            sheets.get(&unit.id),
-            stage,
-            &unit.id,
-            position,
-        );
+        let sheet = sheets.get(&unit.id);
         UnitRow {
             unit: unit.id.clone(),
             standing: stage.standing(),
             marks: marks(stage, position),
             findings: finding_codes(night, &unit.id, stage),
-            report,
+            report: report(night, &totals, sheet, stage, &unit.id, position),
         }
     });
     let units = units.collect();
@@ -102,7 +96,9 @@ pub(crate) fn publication(night: &Night, stage: impl Fn(usize) -> UnitStage) -> 
         units,
         results,
         national_delegates: BTreeMap::new(),
-        certification: None,
+        national_in_doubt: BTreeMap::new(),
+        official: OfficialStatus::Unofficial,
+        certified_at: None,
         outcomes: Vec::new(),
         county_map: None,
         withdrawn_groups: Vec::new(),

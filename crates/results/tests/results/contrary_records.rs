@@ -7,7 +7,6 @@ use receipt::leaf::{
     Answer, Attest, Channel, Decision, Figures, NewCount, Role, RosterChange, RosterEdit, YesNo,
 };
 use results::Visibility;
-use results::canvass::Canvass;
 use results::page::Story;
 use testkit::Person;
 use tlog::LeafHash;
@@ -99,9 +98,7 @@ fn contrary_records_keep_an_outcome_open_until_they_are_settled() {
     assert!(
         outcome_text(&poll).ends_with("The 2 precincts with other signed figures can change this.")
     );
-    let canvass = Canvass::read(&poll.view(), Visibility::Everything)
-        .unwrap()
-        .unwrap();
+    let canvass = poll.canvass(Visibility::Everything);
     assert!(
         canvass
             .lead

@@ -2,12 +2,13 @@
 
 use caucus::{County, NO_COUNTY, Roster, Standing, Unit};
 use results::{
-    Certified, Difference, Download, Format, Moment, Publication, PublishState, check_file,
+    Difference, Download, Format, Moment, OfficialStatus, Publication, PublishState, check_file,
     write_checked,
 };
 use testkit::Night;
 
 use crate::common::{UnitStage, all_confirmed, mixed_stages, publication};
+use crate::poll::Poll;
 
 /// A generated night in which the precincts of one county have no county.
 fn night_without_a_county(units: u64) -> Night {
@@ -47,12 +48,20 @@ fn every_format_says_what_was_published_and_always_in_the_same_bytes() {
 fn files_say_whether_the_results_are_certified() {
     let mut publication = all_confirmed(&Night::small(5));
     let unofficial = publication.clone();
-    let at = Moment::parse("2030-02-09T18:00:00Z").unwrap();
-    for (is_corrected, own_word, nist_word) in [
-        (false, "certified", "\"Status\":\"certified\""),
-        (true, "corrected", "\"Status\":\"correction\""),
+    publication.certified_at = Some(Moment::parse("2030-02-09T18:00:00Z").unwrap());
+    for (official, own_word, nist_word) in [
+        (
+            OfficialStatus::Certified,
+            "certified",
+            "\"Status\":\"certified\"",
+        ),
+        (
+            OfficialStatus::Corrected,
+            "corrected",
+            "\"Status\":\"correction\"",
+        ),
     ] {
-        publication.certification = Some(Certified { at, is_corrected });
+        publication.official = official;
         for format in Format::ALL {
             let bytes = write_checked(format, &publication).unwrap();
             let text = String::from_utf8(bytes.clone()).unwrap();
@@ -69,6 +78,46 @@ fn files_say_whether_the_results_are_certified() {
             assert!(read.is_err() || format == Format::Nist, "{format}");
         }
     }
+}
+
+#[test]
+fn files_and_feed_have_no_test_line_and_reach_100_percent() {
+    let mut poll = Poll::new();
+    poll.report("p2", 3, [1, 1, 1]);
+    let assert_lacks_test_line = |text: &str| {
+        assert!(
+            !text.contains("canary") && !text.contains("Test line"),
+            "{text}"
+        );
+    };
+    for format in Format::ALL {
+        let text = poll.file(Download::Data(format));
+        assert_lacks_test_line(&text);
+        let has_all_four = match format {
+            Format::CsvTidy => {
+                let state = text.lines().nth(1).unwrap();
+                state.contains(",4,4,0,reported,") && state.contains(",4,4,0,100.00,")
+            }
+            Format::CsvWide => text.lines().skip(1).count() == 4,
+            Format::Json => {
+                let (state, _counties) = text.split_once(r#""level":"county""#).unwrap();
+                state.contains(r#""units":4,"reported":4,"#)
+                    && state.contains(r#""percent_reporting":100.00,"#)
+            }
+            Format::Nist => text.contains(r#""Status":"unofficial-complete""#),
+        };
+        assert!(has_all_four, "{format}: {text}");
+    }
+    let press = poll.file(Download::Press);
+    assert_lacks_test_line(&press);
+    let total = press.lines().nth(1).unwrap();
+    assert!(
+        total.starts_with("Total,,,,4,4,") && total.contains(",100.00,"),
+        "{total}"
+    );
+    let feed = poll.feed();
+    assert_lacks_test_line(&feed);
+    assert_eq!(feed.matches(r#""kind":"report""#).count(), 4, "{feed}");
 }
 
 /// Rows of the tidy table of one unit, as `set` and `figure`.

@@ -7,7 +7,7 @@ use results::Visibility;
 use results::canvass::Canvass;
 use results::page::Colours;
 
-use crate::poll::Poll;
+use crate::poll::{Poll, result_of};
 
 #[test]
 fn colours_read_no_leaves_after_every_candidate_has_one() {
@@ -22,7 +22,7 @@ fn colours_read_no_leaves_after_every_candidate_has_one() {
 fn canvass_reads_no_keys_of_reports_without_paper() {
     let mut poll = Poll::new();
     let read = |view: &View<'_, ReadCounter<'_>>| {
-        Canvass::read(view, Visibility::Everything).unwrap();
+        Canvass::read(view, &result_of(view, Visibility::Everything)).unwrap();
     };
     let reads_before = count_reads(&poll, Table::Key, read);
     poll.report("p2", 900, [900, 0, 0]);

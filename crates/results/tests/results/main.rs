@@ -12,6 +12,7 @@ mod changed;
 mod common;
 mod contests;
 mod contrary_records;
+mod delegates;
 mod disputes;
 mod feed;
 mod formats;

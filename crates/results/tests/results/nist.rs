@@ -7,7 +7,7 @@ use caucus::{ElectionRules, GroupId, Roster, Standing};
 use receipt::Leaf;
 use receipt::leaf::{Role, RosterChange, RosterEdit, Scope};
 use results::{
-    Certified, Download, Format, Problem, ProblemKind, Publication, check_nist, write_checked,
+    Download, Format, OfficialStatus, Problem, ProblemKind, Publication, check_nist, write_checked,
 };
 use serde_json::{Value, json};
 use testkit::{Night, NightSize, shared_data};
@@ -122,12 +122,20 @@ fn official_schema_accepts_question() {
 #[test]
 fn nist_status_follows_certification_despite_missing_precinct() {
     let night = Night::small(4);
-    for (first, is_corrected, status) in [
-        (UnitStage::NotReported, false, "certified"),
-        (UnitStage::NotReported, true, "correction"),
+    for (first, official, status) in [
+        (
+            UnitStage::NotReported,
+            OfficialStatus::Certified,
+            "certified",
+        ),
+        (
+            UnitStage::NotReported,
+            OfficialStatus::Corrected,
+            "correction",
+        ),
         (
             UnitStage::Withheld(Standing::Confirmed),
-            false,
+            OfficialStatus::Withheld,
             "unofficial-partial",
         ),
     ] {
@@ -135,8 +143,8 @@ fn nist_status_follows_certification_despite_missing_precinct() {
             0 => first,
             _ => UnitStage::Released(Standing::Confirmed),
         });
-        let at = publication.generated_at;
-        publication.certification = Some(Certified { at, is_corrected });
+        publication.official = official;
+        publication.certified_at = Some(publication.generated_at);
         let file = write_checked(Format::Nist, &publication).unwrap();
         let file: Value = serde_json::from_slice(&file).unwrap();
         assert_eq!(file["Status"], status);

@@ -21,10 +21,10 @@ fn totals_leave_out_the_canary_and_count_impossible_sheets() {
     let ballots = json!([{ "name": "Ballots cast", "value": 4112, "impossible": 4000 }]);
     assert_eq!(totals["room"], ballots);
     let view = View::new(&poll.state);
-    let counties = json!(Counties::read(&view).unwrap());
+    let counties = json!(Counties::new(&poll.released()));
     let impossible = |at: usize| &counties["counties"][at]["progress"]["impossible"];
     assert_eq!([impossible(0), impossible(1)], [1, 0]);
-    let lists = json!([counties, Precincts::read(&view).unwrap()]);
+    let lists = json!([counties, Precincts::read(&view, &poll.released()).unwrap()]);
     assert!(!lists.to_string().contains("canary"), "{lists}");
 }
 
@@ -38,7 +38,7 @@ fn documents_have_no_withheld_figure_and_give_the_reason() {
     let hold = json!({ "scope": "county dona", "name": "Doña Ana", "reason": "a box was opened", "units": 2, "leaf": 7 });
     assert_eq!(totals["withheld"], json!([hold]));
     let view = View::new(&poll.state);
-    let counties = json!(Counties::read(&view).unwrap());
+    let counties = json!(Counties::new(&poll.released()));
     assert_eq!(counties["counties"][0]["values"], json!([]));
     let precinct = json!(Precinct::read(&view, &UnitId::parse("d2").unwrap()).unwrap());
     assert_eq!(precinct["sheet"], Value::Null);
@@ -55,7 +55,7 @@ fn precincts_have_a_leader_only_while_they_are_published() {
     let mut poll = Poll::new();
     poll.report("p2", 90, [10, 10, 70]);
     let leads = |poll: &Poll| {
-        let list = json!(Precincts::read(&View::new(&poll.state)).unwrap());
+        let list = json!(Precincts::read(&poll.view(), &poll.released()).unwrap());
         let units = list["units"].as_array().unwrap().iter();
         units.map(|it| it["lead"].clone()).collect::<Vec<_>>()
     };
@@ -101,6 +101,7 @@ fn outlook_never_has_write_ins_in_the_lead() {
         roster,
         states,
         &std::collections::BTreeMap::new(),
+        &caucus::PartyDecisions::default(),
     )
     .unwrap()[0];
     let rivals: Vec<_> = outlook.rivals.iter().map(|it| it.group.as_str()).collect();

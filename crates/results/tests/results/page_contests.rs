@@ -10,7 +10,7 @@ use serde_json::{Value, json};
 use testkit::Person;
 use tlog::LeafIndex;
 
-use crate::poll::{Poll, reason, unit_id};
+use crate::poll::{Poll, reason, result_of, unit_id};
 
 const RULES: &str = "\
 precinct-tally/rules/v1
@@ -90,11 +90,12 @@ fn colours(poll: &Poll) -> Colours {
 }
 
 fn totals(poll: &Poll, contest: &str) -> Value {
-    json!(Totals::read(&view(poll, contest), &colours(poll)).unwrap())
+    let result = result_of(&view(poll, contest), Visibility::Released);
+    json!(Totals::new(&result, &colours(poll)))
 }
 
 fn contests(poll: &Poll) -> Value {
-    json!(Contests::read(&poll.view(), &colours(poll)).unwrap())["contests"].take()
+    json!(Contests::new(&poll.released(), &colours(poll)))["contests"].take()
 }
 
 /// These fields of each entry of a list.
@@ -199,7 +200,7 @@ fn documents_of_the_whole_election_rank_nobody_across_contests() {
     );
     assert_eq!(whole["contests"], contests(&poll));
     assert_eq!(whole["whole"]["progress"]["units"], 4);
-    let counties = json!(Counties::read(&poll.view()).unwrap());
+    let counties = json!(Counties::new(&poll.released()));
     let expected = json!([
         [[], ["dues", "governor", "house"]],
         [[], ["dues", "governor"]]
@@ -208,7 +209,7 @@ fn documents_of_the_whole_election_rank_nobody_across_contests() {
         pick(&counties["counties"], &["values", "contests"]),
         expected
     );
-    let preview = json!(Totals::for_publishers(&poll.view()).unwrap());
+    let preview = json!(Totals::for_publishers(&poll.released()));
     assert_eq!(
         preview["each_contest"][1]["whole"]["values"],
         json!([[49], [49]])
@@ -220,8 +221,8 @@ fn documents_without_contests_have_no_new_field() {
     let poll = Poll::new();
     let view = poll.view();
     let documents = json!([
-        Totals::for_publishers(&view).unwrap(),
-        Counties::read(&view).unwrap(),
+        Totals::for_publishers(&poll.released()),
+        Counties::new(&poll.released()),
         Precinct::read(&view, &unit_id("d1")).unwrap()
     ]);
     assert!(!documents.to_string().contains("contest"), "{documents}");

@@ -3,17 +3,17 @@
 use std::collections::BTreeMap;
 
 use caucus::{Cell, ColumnId, ElectionRules, FindingCode, Roster, UnitId, Worksheet};
-use ledger::{Command, Memory, Outcome, UnixMillis, View};
+use ledger::{Command, Memory, Outcome, Tables, UnixMillis, View};
 use receipt::leaf::{
     ClaimedCell, Decision, Dispute, Figures, FindingName, Gate, NewCount, Review, Role, Scope,
     StatedReason, Void, YesNo,
 };
 use receipt::{Header, Leaf};
 use results::page::{Colours, Totals};
-use results::{Download, Issuer, Moment, Publication, PublicationInfo};
+use results::{Download, ElectionResult, Issuer, Moment, Publication, PublicationInfo, Visibility};
 use serde_json::{Value, json};
 use testkit::{Fixture, Night, Person};
-use tlog::LeafHash;
+use tlog::{LeafHash, LeafIndex};
 
 const RULES: &str = "\
 precinct-tally/rules/v1
@@ -205,7 +205,11 @@ impl Poll {
         let view = View::new(&self.state);
         let mut colours = Colours::default();
         colours.update(&view).unwrap();
-        json!(Totals::read(&view, &colours).unwrap())
+        json!(Totals::new(&self.released(), &colours))
+    }
+
+    pub(crate) fn released(&self) -> ElectionResult {
+        result_of(&self.view(), Visibility::Released)
     }
 
     pub(crate) fn publication(&self) -> Publication {
@@ -227,6 +231,20 @@ impl Poll {
         let publication = self.publication();
         String::from_utf8(download.write_checked(&publication).unwrap()).unwrap()
     }
+
+    /// The whole feed as one page.
+    pub(crate) fn feed(&self) -> String {
+        let publication = self.publication();
+        let [first, next] = [0, publication.log_head.size.get()].map(LeafIndex::new);
+        let changes = self.view().leaf_changes_from(first, usize::MAX).unwrap();
+        let changes = results::feed_changes(&changes, &publication.roster);
+        let page = results::feed::page(&publication, &changes, first, next);
+        String::from_utf8(page.unwrap()).unwrap()
+    }
+}
+
+pub(crate) fn result_of(view: &View<'_, impl Tables>, visibility: Visibility) -> ElectionResult {
+    ElectionResult::read(view, visibility).unwrap().unwrap()
 }
 
 pub(crate) fn unit_id(unit: &str) -> UnitId {

@@ -1,16 +1,40 @@
 //! A precinct's story.
 
+use caucus::{CountyId, Delegates, ElectionRules, Roster};
 use receipt::Leaf;
-use receipt::leaf::Scope;
+use receipt::leaf::{Role, RosterChange, RosterEdit, Scope};
 use results::page::{Precinct, Story};
 use serde_json::{Value, json};
 
 use crate::announcement::certify;
-use crate::poll::{Poll, unit_id};
+use crate::poll::{Poll, reason, unit_id};
 
 fn story(poll: &Poll, unit: &str) -> Story {
     let view = poll.view();
     Story::read(&view, &view.unit(&unit_id(unit)).unwrap().unwrap()).unwrap()
+}
+
+fn page(poll: &Poll, unit: &str) -> Value {
+    json!(Precinct::read(&poll.view(), &unit_id(unit)).unwrap())
+}
+
+/// These fields of the only act on a unit's page.
+fn act<const N: usize>(poll: &Poll, unit: &str, fields: [&str; N]) -> Value {
+    let page = page(poll, unit);
+    assert_eq!(page["acts"].as_array().map(Vec::len), Some(1), "{page}");
+    fields
+        .iter()
+        .map(|it| page["acts"][0][*it].clone())
+        .collect()
+}
+
+fn change_roster(poll: &mut Poll, edit: RosterEdit) {
+    let change = RosterChange {
+        header: poll.header(),
+        edit,
+        reason: reason("flooded"),
+    };
+    poll.record_by_role(&Leaf::Roster(change), Role::Registrar);
 }
 
 fn kinds(story: &Story) -> Vec<(&str, &str)> {
@@ -78,9 +102,82 @@ fn story_is_certified_only_while_the_certified_figures_count() {
 fn page_of_a_withheld_precinct_has_no_story() {
     let mut poll = Poll::new();
     poll.adopt("p1", poll.sheet(12, [5, 7, 0]));
-    let page =
-        |poll: &Poll| json!(Precinct::read(&poll.view(), &unit_id("p1")).unwrap()).to_string();
-    assert!(page(&poll).contains("outdated"));
+    let text = |poll: &Poll| page(poll, "p1").to_string();
+    assert!(text(&poll).contains("outdated"));
     poll.set_gate(Leaf::Hold, Scope::All);
-    assert!(!page(&poll).contains("outdated") && !page(&poll).contains("as on paper"));
+    assert!(!text(&poll).contains("outdated") && !text(&poll).contains("as on paper"));
+}
+
+#[test]
+fn page_of_a_voided_precinct_has_only_figures_that_were_published() {
+    let mut poll = Poll::new();
+    let void = |poll: &Poll, unit| act(poll, unit, ["kind", "reason", "cells"]);
+    poll.void("p1");
+    let ballots = json!({ "column": "ballots", "group": "", "before": 12, "after": 0 });
+    let cells = [ballots, cell("ames", 7, 0), cell("nunez", 5, 0)];
+    assert_eq!(
+        void(&poll, "p1"),
+        json!(["voided", "the form is lost", cells])
+    );
+    poll.set_gate(Leaf::Hold, Scope::All);
+    assert_eq!(void(&poll, "p1"), json!(["voided", null, []]));
+    poll.report("p2", 9, [4, 5, 0]);
+    poll.void("p2");
+    poll.set_gate(Leaf::Publish, Scope::All);
+    assert_eq!(void(&poll, "p2"), json!(["voided", "the form is lost", []]));
+}
+
+#[test]
+fn pages_of_merged_precincts_name_each_other() {
+    let mut poll = Poll::new();
+    let merge = RosterEdit::Merge {
+        from: unit_id("p2"),
+        into: unit_id("p1"),
+        delegates: Delegates::ZERO,
+    };
+    change_roster(&mut poll, merge);
+    let acts = |poll: &Poll| {
+        json!(["p2", "p1"].map(|it| act(poll, it, ["kind", "other_id", "other_name", "reason"])))
+    };
+    let expected = |reason: Option<&str>| {
+        json!([
+            ["merged", "p1", "Polk 1", reason],
+            ["joined", "p2", "Polk 2", reason]
+        ])
+    };
+    assert_eq!(page(&poll, "p2")["state"], "merged");
+    assert_eq!(acts(&poll), expected(Some("flooded")));
+    poll.set_gate(Leaf::Hold, Scope::Unit(unit_id("p1")));
+    assert_eq!(acts(&poll), expected(None));
+}
+
+#[test]
+fn page_has_no_reason_that_an_embargo_hides() {
+    for (embargo, is_open) in [("", true), ("embargo\n", false)] {
+        let rules = format!(
+            "precinct-tally/rules/v1\ntitle Poll\n{embargo}safeguards\nlevel 5\nroom ballots Ballots\n\
+             column votes Votes\nresult votes\nmust votes = ballots\ngroup ames Ann Ames\n\
+             group park Jo Park\ngroup ruiz Ana Ruiz\n"
+        );
+        let roster = "precinct-tally/roster/v1\ncounty polk - - - Polk\n\
+            unit p1 precinct polk 900 Polk 1\nunit p2 precinct polk 900 Polk 2\n";
+        let mut poll = Poll::empty(
+            ElectionRules::parse(&rules).unwrap(),
+            Roster::parse(roster).unwrap(),
+        );
+        change_roster(&mut poll, RosterEdit::Close(unit_id("p2")));
+        assert_eq!(page(&poll, "p2")["state"], "closed");
+        assert_eq!(
+            act(&poll, "p2", ["kind", "reason"]),
+            json!(["closed", is_open.then_some("flooded")])
+        );
+        poll.report("p1", 12, [7, 5, 0]);
+        poll.set_gate(
+            Leaf::Publish,
+            Scope::County(CountyId::parse("polk").unwrap()),
+        );
+        let notes = page(&poll, "p1")["sheet"]["notes"].to_string();
+        assert!(notes.contains("submission"), "{notes}");
+        assert_eq!(notes.contains("a box was opened"), is_open, "{notes}");
+    }
 }

@@ -13,7 +13,7 @@ use serde_json::json;
 use tlog::LeafIndex;
 
 use crate::announcement::certify;
-use crate::poll::{Poll, unit_id};
+use crate::poll::{Poll, result_of, unit_id};
 
 const RULES: &str = "precinct-tally/rules/v1\ntitle Poll\nembargo\nsafeguards\nlevel 5\nroom ballots Ballots\n\
     column votes Votes\nresult votes\nmust votes = ballots\ndelegates at-large 7\ndelegates rounding up-from-top\n\
@@ -76,7 +76,7 @@ fn check_previews(poll: &Poll) {
         for release in [Release::Released, Release::Withheld] {
             let state = ledger::as_if_gates_set(&poll.state, [&scope], release).unwrap();
             let view = View::new(&state);
-            let mut totals = Totals::for_publishers(&view).unwrap().unwrap();
+            let mut totals = Totals::for_publishers(&result_of(&view, Visibility::Released));
             totals.add_hold_reasons(&view).unwrap();
             Precinct::read(&view, &unit_id("depot")).unwrap();
         }
@@ -95,23 +95,13 @@ fn public_documents(poll: &Poll) -> impl Iterator<Item = String> {
             corrections.add(&view, (leaf, 0), &change).unwrap();
         }
     }
-    let publication = poll.publication();
-    let changes = view
-        .leaf_changes_from(LeafIndex::new(0), usize::MAX)
-        .unwrap();
-    let changes = results::feed_changes(&changes, &publication.roster);
-    let feed = results::feed::page(
-        &publication,
-        &changes,
-        LeafIndex::new(0),
-        LeafIndex::new(size),
-    );
+    let result = poll.released();
     let disputes = DisputeLog::read(&view).unwrap();
     let pages = [
-        json!(Totals::read(&view, &colours).unwrap()),
-        json!(Contests::read(&view, &colours).unwrap()),
-        json!(Counties::read(&view).unwrap()),
-        json!(Precincts::read(&view).unwrap()),
+        json!(Totals::new(&result, &colours)),
+        json!(Contests::new(&result, &colours)),
+        json!(Counties::new(&result)),
+        json!(Precincts::read(&view, &result).unwrap()),
         json!(corrections.newest(&view, usize::MAX).unwrap()),
         json!(disputes.list(&view, Visibility::Released).unwrap()),
         json!(
@@ -124,7 +114,7 @@ fn public_documents(poll: &Poll) -> impl Iterator<Item = String> {
         .chain([Download::Press]);
     let mut texts: Vec<_> = downloads.map(|download| poll.file(download)).collect();
     texts.extend(pages.map(|page| page.to_string()));
-    texts.push(String::from_utf8(feed.unwrap()).unwrap());
+    texts.push(poll.feed());
     texts.into_iter().map(|text| without_hashes(&text))
 }
 

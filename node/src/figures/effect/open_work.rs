@@ -10,7 +10,7 @@ use proto::warning::Code;
 use receipt::Leaf;
 use receipt::leaf::Scope;
 use results::canvass::PaperStates;
-use results::{Announcement, Summary, Visibility};
+use results::{ElectionResult, Visibility};
 
 use super::warnings::{WarningList, warning};
 use super::{certified_totals, scope_name, to_u64};
@@ -81,13 +81,16 @@ impl<T: Tables> WarningList<'_, T> {
     fn check_certified_figures(&mut self) -> Result<(), Fault> {
         let mut doubtful_units = BTreeSet::new();
         let mut messages = Vec::new();
-        for summary in Summary::of_contests(&self.view(), Visibility::Everything)? {
-            let ranking = summary.ranking();
-            let units = ranking.iter().flat_map(Ranking::doubtful_units);
+        let result = ElectionResult::read(&self.view(), Visibility::Everything)?;
+        for contest in result.iter().flat_map(ElectionResult::contests) {
+            let units = contest
+                .ranking()
+                .into_iter()
+                .flat_map(Ranking::doubtful_units);
             let names: Vec<String> = units.map(|unit| unit.name.clone()).collect();
             if !names.is_empty() {
-                let contest = summary.rules().contest_heading();
-                let suffix = contest.map_or_default(|it| format!(" of `{}`", it.name));
+                let heading = contest.rules.contest_heading();
+                let suffix = heading.map_or_default(|it| format!(" of `{}`", it.name));
                 let list = list_in_words(&names, "and");
                 messages.push(format!(
                     "the statement will name no leader{suffix}, because the figures of {list} cannot be right"
@@ -117,15 +120,11 @@ impl<T: Tables> WarningList<'_, T> {
     }
 
     fn check_open_outcomes(&mut self) -> Result<(), Fault> {
-        let Some(rules) = self.view().shared_rules()? else {
-            return Ok(());
-        };
-        let outcomes = Announcement::of_contests(&self.view(), Visibility::Everything)?;
-        let names = outcomes.iter().filter(|it| it.can_change).map(|it| {
-            let contest = it.contest.and_then(|id| rules.contest_rules(id));
-            let heading = contest.and_then(|it| it.contest_heading());
-            heading.map_or_else(|| rules.title().to_owned(), |it| it.name.clone())
-        });
+        let result = ElectionResult::read(&self.view(), Visibility::Everything)?;
+        let contests = result.iter().flat_map(ElectionResult::contests);
+        let contests =
+            contests.filter(|it| it.announcement.as_ref().is_some_and(|it| it.can_change));
+        let names = contests.map(|it| it.name().to_owned());
         let text = "precincts that are missing or open can still change the outcome of";
         self.add_counted_list(Code::OutcomesOpen, names.collect(), text);
         Ok(())

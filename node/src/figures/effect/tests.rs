@@ -1,5 +1,7 @@
 //! A preview equals the state after the same act was signed and applied.
 
+mod random_nights;
+
 use caucus::{Cell, ColumnId, CountyId, GroupId, UnitKind, Worksheet};
 use ledger::{Command, Memory, Outcome, UnixMillis};
 use receipt::leaf::{Close, Figures, Gate, NewCount, Review, StatedReason, Void};
@@ -296,8 +298,10 @@ fn effect_of_a_void_has_the_totals_and_the_headline() {
     let (unit, _) = night.precinct();
     let void = night.void_leaf(&unit);
     let effect = night.sign_and_apply(&void, Role::Registrar);
-    let after = Summary::read(&View::new(&night.state), Visibility::Everything);
-    let headline = after.unwrap().unwrap().ranking().unwrap().headline_text();
+    let after = ElectionResult::read(&View::new(&night.state), Visibility::Everything);
+    let after = after.unwrap().unwrap();
+    let ranking = after.only_contest().unwrap().ranking().unwrap();
+    let headline = ranking.headline_text();
     assert!(!effect.totals.is_empty());
     assert_eq!(
         effect.summaries[0].ranking.as_ref().unwrap().headline,

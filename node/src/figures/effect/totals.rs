@@ -4,117 +4,127 @@
 //! With contests, publishers see every contest's totals and leader. Candidates then have the names of the whole
 //! election, such as `Governor: Ash`, and are ranked only within their contest.
 
-use std::collections::BTreeMap;
-
-use caucus::{Basis, GroupId, Line, Ranking, Results, Score, Seat, SheetRules, UnitId};
-use ledger::{Fault, Tables, View};
+use caucus::{Line, Ranking, Score, Seat, SheetRules, Unit};
 use proto::v1::{ActEffect, LeadEffect, TotalEffect};
-use results::{Summary, Visibility};
+use results::{ContestResult, ElectionResult};
 
 use crate::figures::{SDE_DECIMALS, summary};
 
-/// Adds the difference between two states, which differ in the figures of one unit.
-pub(super) fn compare<B: Tables, A: Tables>(
-    effect: &mut ActEffect,
-    id: &UnitId,
-    before: &View<'_, B>,
-    after: &View<'_, A>,
-) -> Result<(), Fault> {
-    let (Some(rules), Some(roster), Some(old), Some(new), Some(unit_view)) = (
-        after.shared_rules()?,
-        after.shared_roster()?,
-        before.results(Basis::Reported)?,
-        after.results(Basis::Reported)?,
-        after.unit(id)?,
-    ) else {
-        return Ok(());
-    };
-    let unit = &unit_view.unit;
-    let summary_pair = summaries(Visibility::Everything, before, after)?;
-    effect.totals = changed_totals(&rules, [&old, &new], &summary_pair);
-    let [old, new] = summary_pair;
-    let county = roster.county_of(unit);
-    for (old, new) in old.iter().zip(&new) {
-        let contest = new.rules().contest_heading();
-        if contest.is_some_and(|it| rules.of_unit(unit).contest_rules(it.id).is_none()) {
+/// Adds the difference between two results, which differ in the figures of one unit.
+pub(super) fn compare(effect: &mut ActEffect, unit: &Unit, [before, after]: &[ElectionResult; 2]) {
+    let rules = &after.rules;
+    let county = after.roster.county_of(unit);
+    for (old, new) in before.contests().zip(after.contests()) {
+        if new
+            .id()
+            .is_some_and(|id| rules.of_unit(unit).contest_rules(id).is_none())
+        {
             continue;
         }
-        let statewide = leader_change(&rules, "", [old, new], Summary::ranking);
+        let mut totals = totals_of(rules, [old, new]);
+        totals.sort_by_key(|(line, _)| line.group_index);
+        let totals = totals.into_iter().map(|(_, total)| total);
+        effect.totals.extend(
+            totals.filter(|it| it.before != it.after || it.national_before != it.national_after),
+        );
+        let statewide = leader_change(rules, "", [old, new], |it| it.ranking().cloned());
         let in_county = county.map(|county| {
-            leader_change(&rules, &county.name, [old, new], |it| {
+            leader_change(rules, &county.name, [old, new], |it| {
                 it.county_ranking(&county.id)
             })
         });
         let leads = [statewide].into_iter().chain(in_county);
-        let changed_leads = leads.filter(|it| it.before != it.after);
-        effect.leads.extend(changed_leads);
-        effect.summaries.push(summary::encode(after, new)?);
+        effect
+            .leads
+            .extend(leads.filter(|it| it.before != it.after));
+        effect.summaries.push(summary::of_contest(new));
     }
-    Ok(())
 }
 
-/// Adds every contest's summary: of the published figures, or with [`Visibility::Everything`] of all reports. With contests
-/// it adds their totals and leaders too, also those that stay.
-pub(super) fn add_contests<B: Tables, A: Tables>(
-    effect: &mut ActEffect,
-    visibility: Visibility,
-    before: &View<'_, B>,
-    after: &View<'_, A>,
-) -> Result<(), Fault> {
-    let [old, new] = summaries(visibility, before, after)?;
-    let encoded = new.iter().map(|it| summary::encode(after, it));
-    effect.summaries = encoded.collect::<Result<_, _>>()?;
-    let Some(rules) = after.shared_rules()?.filter(|rules| rules.has_contests()) else {
-        return Ok(());
-    };
-    for (old, new) in old.iter().zip(&new) {
-        let earlier = old.ranking();
-        for line in new.ranking().iter().flat_map(Ranking::lines) {
-            let mut earlier = earlier.iter().flat_map(Ranking::lines);
-            let earlier = earlier.find(|it| it.group == line.group);
-            effect.totals.push(TotalEffect {
-                name: full_name(&rules, new, line),
-                before: earlier.map_or_else(|| "0".to_owned(), |it| it.total.decimal(0)),
-                after: line.total.decimal(0),
-                ..TotalEffect::default()
-            });
-        }
-        let lead = leader_change(&rules, "", [old, new], Summary::ranking);
+/// Adds every contest's summary. With contests it adds their totals and leaders too, also those that stay.
+pub(super) fn add_contests(effect: &mut ActEffect, [before, after]: &[ElectionResult; 2]) {
+    let rules = &after.rules;
+    effect.summaries = after.contests().map(|it| summary::of_contest(it)).collect();
+    for (old, new) in before
+        .contests()
+        .zip(after.contests())
+        .filter(|_| rules.has_contests())
+    {
+        effect.totals.extend(
+            totals_of(rules, [old, new])
+                .into_iter()
+                .map(|(_, it)| TotalEffect {
+                    national_before: 0,
+                    national_after: 0,
+                    ..it
+                }),
+        );
+        let lead = leader_change(rules, "", [old, new], |it| it.ranking().cloned());
         if !(lead.before.is_empty() && lead.after.is_empty()) {
             effect.leads.push(lead);
         }
     }
-    Ok(())
 }
 
-fn summaries<B: Tables, A: Tables>(
-    visibility: Visibility,
-    before: &View<'_, B>,
-    after: &View<'_, A>,
-) -> Result<[Vec<Summary>; 2], Fault> {
-    Ok([
-        Summary::of_contests(before, visibility)?,
-        Summary::of_contests(after, visibility)?,
-    ])
+/// Each line's total and national delegates, before and after. Sheets that cannot be right count as they are, so that
+/// one of them hides no other move.
+fn totals_of<'r>(
+    rules: &SheetRules,
+    contests: [&'r ContestResult; 2],
+) -> Vec<(&'r Line, TotalEffect)> {
+    let decimals = rules.award().map_or(0, |_| SDE_DECIMALS);
+    let [_, new] = contests;
+    let sides = contests.map(|it| {
+        (
+            it.ranking(),
+            it.ranking().and_then(Ranking::counted_delegates),
+        )
+    });
+    let lines = new.ranking().into_iter().flat_map(Ranking::lines);
+    let totals = lines.map(|line| {
+        let [(before, national_before), (after, national_after)] =
+            sides.each_ref().map(|(ranking, delegates)| {
+                let mut lines = ranking.iter().flat_map(|it| it.lines());
+                let total = lines
+                    .find(|it| it.group == line.group)
+                    .map_or_else(Score::zero, |it| it.total.clone());
+                (
+                    total.decimal(decimals),
+                    delegates
+                        .as_ref()
+                        .map_or(0, |it| it.seats_of(&line.group).get()),
+                )
+            });
+        let total = TotalEffect {
+            name: full_name(rules, new, line),
+            before,
+            after,
+            national_before,
+            national_after,
+        };
+        (line, total)
+    });
+    totals.collect()
 }
 
 /// The seats in one area, before and after. If some of several seats change, it names only those.
 fn leader_change(
     rules: &SheetRules,
     area: &str,
-    summaries: [&Summary; 2],
-    ranking: impl Fn(&Summary) -> Option<Ranking>,
+    contests: [&ContestResult; 2],
+    ranking: impl Fn(&ContestResult) -> Option<Ranking>,
 ) -> LeadEffect {
-    let [mut before, mut after]: [Vec<String>; 2] = summaries.map(|summary| {
-        let ranking = ranking(summary);
+    let [mut before, mut after]: [Vec<String>; 2] = contests.map(|contest| {
+        let ranking = ranking(contest);
         let claimant_names = ranking.iter().flat_map(|it| {
             let lines = it.seat_claimants().into_iter();
-            lines.map(move |line| full_name(rules, summary, line) + seat_suffix(it, line))
+            lines.map(move |line| full_name(rules, contest, line) + seat_suffix(it, line))
         });
         claimant_names.collect()
     });
-    let mut contests = summaries.iter().filter_map(|it| it.contest_rules());
-    let is_multi_seat = contests.any(|it| it.method().seats() > 1);
+    let is_multi_seat = contests
+        .iter()
+        .any(|it| it.contest_rules.method().seats() > 1);
     if is_multi_seat && before != after && area.is_empty() {
         let earlier = before.clone();
         before.retain(|name| !after.contains(name));
@@ -140,50 +150,7 @@ fn seat_suffix(ranking: &Ranking, line: &Line) -> &'static str {
     }
 }
 
-fn full_name(rules: &SheetRules, summary: &Summary, line: &Line) -> String {
-    let name = rules.row_name(&summary.rules().group_in_report(&line.group));
+fn full_name(rules: &SheetRules, contest: &ContestResult, line: &Line) -> String {
+    let name = rules.row_name(&contest.rules.group_in_report(&line.group));
     name.unwrap_or(&line.name).to_owned()
-}
-
-/// The groups whose total or whose national delegates change.
-fn changed_totals(
-    rules: &SheetRules,
-    [old, new]: [&Results; 2],
-    [before, after]: &[Vec<Summary>; 2],
-) -> Vec<TotalEffect> {
-    let decimals = rules.award().map_or(0, |_| SDE_DECIMALS);
-    let [old, new] = [(old, delegates_of(before)), (new, delegates_of(after))];
-    let changed_groups = rules.groups().iter().filter_map(|group| {
-        let [(before, national_before), (after, national_after)] =
-            [&old, &new].map(|(results, national)| {
-                let mut rows = results.statewide.iter();
-                let row = rows.find(|row| row.group.as_ref() == Some(&group.id));
-                let total = row.map_or_else(Score::zero, |row| row.sde.clone());
-                let delegates = national.get(&group.id).copied().unwrap_or(0);
-                (total.decimal(decimals), delegates)
-            });
-        (before != after || national_before != national_after).then(|| TotalEffect {
-            name: group.name.clone(),
-            before,
-            after,
-            national_before,
-            national_after,
-        })
-    });
-    changed_groups.collect()
-}
-
-/// The national delegates by the ids that groups have in reports.
-fn delegates_of(contests: &[Summary]) -> BTreeMap<GroupId, u64> {
-    let mut all = BTreeMap::new();
-    for summary in contests {
-        let rules = summary.rules();
-        if let Some(national) = summary.national_delegates() {
-            for group in rules.groups() {
-                let seats = national.seats_of(&group.id).get();
-                all.insert(rules.group_in_report(&group.id), seats);
-            }
-        }
-    }
-    all
 }

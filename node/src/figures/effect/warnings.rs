@@ -6,7 +6,7 @@ use ledger::{Fault, Release, RuleLevel, Tables, View};
 use proto::v1::{ActEffect, NightState, Warning};
 use proto::warning::Code;
 use receipt::Leaf;
-use receipt::leaf::{Decision, Gate, Role, RosterEdit, Scope, TotalsRef, YesNo};
+use receipt::leaf::{Decision, Gate, PartyRuling, Role, RosterEdit, Scope, TotalsRef, YesNo};
 use results::{Moment, OfficialStatus};
 use tlog::LeafIndex;
 
@@ -129,7 +129,7 @@ impl<T: Tables> WarningList<'_, T> {
             let text = "it is dated before the close, so the first signer's clock is behind";
             self.add(Code::Refused, text);
         } else if let Some(refusal) = refusal {
-            let code = if matches!(self.leaf, Leaf::Amend(_)) {
+            let code = if matches!(self.leaf, Leaf::Amend(_) | Leaf::Ruling(_)) {
                 Code::AmendmentRefused
             } else {
                 Code::Refused
@@ -140,6 +140,11 @@ impl<T: Tables> WarningList<'_, T> {
         {
             let text = "the totals in the log include votes of the test line";
             self.add(Code::TestLineVotes, text);
+        } else if let Leaf::Ruling(ruling) = self.leaf
+            && !answers_open_question(&view, ruling)?
+        {
+            let text = "its question is no longer open: the figures have changed, or another ruling has settled it";
+            self.add(Code::AmendmentRefused, text);
         }
         Ok(())
     }
@@ -171,6 +176,7 @@ impl<T: Tables> WarningList<'_, T> {
             (_, Some(name)) => format!("{name} got a new record"),
             (Some(Leaf::Publish(_)), _) => "these results were published".to_owned(),
             (Some(Leaf::Close(_)), _) => "the results were certified".to_owned(),
+            (Some(Leaf::Ruling(_)), _) => "a ruling of the party was recorded".to_owned(),
             (Some(Leaf::Revoke(_)), _) => "a key was revoked".to_owned(),
             (Some(Leaf::Manifest(_)), _) => "the log was recovered".to_owned(),
             _ => "results were withheld".to_owned(),
@@ -439,6 +445,12 @@ pub(super) fn warning(code: Code, text: impl Into<String>) -> Warning {
         text: text.into(),
         ..Warning::default()
     }
+}
+
+fn answers_open_question<T: Tables>(view: &View<'_, T>, act: &PartyRuling) -> Result<bool, Fault> {
+    let scenario = view.of_contest(act.contest).scenario()?;
+    let ranking = scenario.and_then(|it| it.ranking());
+    Ok(ranking.is_some_and(|it| it.party_questions().contains(&act.ruling.question())))
 }
 
 /// Whether current totals differ from the published sums, which leave out the test line.

@@ -10,7 +10,7 @@ use caucus::{CountyId, UnitId};
 use ledger::{Fault, Overlay, Release, Tables, View, as_if_gates_set};
 use proto::v1::GetEffectRequest;
 use receipt::leaf::Scope;
-use results::Visibility;
+use results::{ElectionResult, Visibility, page};
 use serde::Serialize;
 use tlog::b64;
 
@@ -33,7 +33,13 @@ pub(crate) async fn preview(
     let lookup = core.read_tables(ReadPriority::High, move |core, tables| {
         let overlay = unsigned_act.apply(tables)?;
         let view = View::new(&overlay).of_contest(contest);
-        snapshot::read(core, &view, Detail::Areas, Visibility::Released)
+        let result = ElectionResult::read(&view, Visibility::Released)?;
+        snapshot::of_result(
+            core,
+            &view,
+            result.as_ref(),
+            (Detail::Areas, Visibility::Released),
+        )
     });
     Ok(response::json(&cacheable_json(&lookup.await?)))
 }
@@ -46,7 +52,8 @@ pub(crate) async fn page(
     let unsigned_act = ProposedRelease::from_query(&query)?;
     let lookup = core.read_tables(ReadPriority::High, move |core, tables| {
         let overlay = unsigned_act.apply(tables)?;
-        let mut totals = results::page::Totals::for_publishers(&View::new(&overlay))?;
+        let result = ElectionResult::read(&View::new(&overlay), Visibility::Released)?;
+        let mut totals = result.as_ref().map(page::Totals::for_publishers);
         if let Some(totals) = &mut totals {
             totals.paper = core.api.paper_states(&View::new(tables))?.counts();
         }
@@ -57,8 +64,9 @@ pub(crate) async fn page(
 
 /// `GET /v1/headquarters/published`: the totals of the results page, with the reasons that an embargo hides there.
 pub(crate) async fn published_totals(State(core): State<Arc<Core>>) -> Reply {
-    let lookup = core.read_with(ReadPriority::High, |_, view| {
-        let mut totals = results::page::Totals::for_publishers(view)?;
+    let lookup = core.read_with(ReadPriority::High, |core, view| {
+        let result = core.api.result.read(view, Visibility::Released)?;
+        let mut totals = result.as_ref().map(page::Totals::for_publishers);
         if let Some(totals) = &mut totals {
             totals.add_hold_reasons(view)?;
         }

@@ -33,7 +33,7 @@ pub(crate) async fn certified(
         Some("a4") => Paper::A4,
         Some(_) => return Err(Problem::invalid("`paper` is letter or a4")),
     };
-    // Drawing replays the whole log, so it waits until the night is over.
+    // Drawing reads the whole log, so it waits until the night is over.
     let lookup = core.read_tables(ReadPriority::Low, move |core, tables| {
         let zone = core.config.publisher.time_zone.as_ref();
         let zone = zone.and_then(|name| TimeZone::get(&name.0).ok());
@@ -58,8 +58,15 @@ fn render_pdf(
     paper_size: Paper,
     site_url: Option<String>,
 ) -> Result<Vec<u8>, Box<dyn std::error::Error + Send + Sync>> {
-    let log = CoveredLog::read(&View::new(tables))?;
-    let state = ledger::state_at(tables, log.size.get().try_into()?)?;
+    let log = CoveredLog::read(&View::new(tables))?.ok_or("the log is empty")?;
+    // A replay takes seconds, and as much memory as the node has otherwise.
+    let replayed;
+    let state: &dyn Tables = if log.is_current {
+        tables
+    } else {
+        replayed = ledger::state_at(tables, log.size.get().try_into()?)?;
+        &replayed
+    };
     let view = View::new(&state);
     let mut document = Document::read(&view, &log, zone)?.ok_or("the log is empty")?;
     document.site_url = site_url;
