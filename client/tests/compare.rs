@@ -11,7 +11,7 @@ mod tables;
 
 use caucus::{ElectionRules, Roster, SheetRules, UnitId, Worksheet};
 use import::comparison::{ClaimedFigures, Headings, Layout, LayoutChoices, PublishedSheets};
-use proto::v1::{GroupResult, UnitResult};
+use proto::v1::{self, ContestTerms, GroupResult, ResultsSnapshot, UnitResult};
 
 /// Reads a text as a campaign's file: its figures, and the columns that were not read.
 fn read(
@@ -39,6 +39,19 @@ fn counts(published: &PublishedSheets, text: &str) -> ClaimedFigures {
     let (counts, unread_rows) = read(&published.rules, &published.roster, text, None).unwrap();
     assert_eq!((&counts.left_out[..], &unread_rows[..]), (&[][..], &[][..]));
     counts
+}
+
+/// A node's results of one contest, in which no sheet is in doubt.
+fn snapshot(units: Vec<UnitResult>) -> ResultsSnapshot {
+    let terms = ContestTerms {
+        ranking: Some(v1::Ranking::default()),
+        ..ContestTerms::default()
+    };
+    ResultsSnapshot {
+        units,
+        terms: vec![terms],
+        ..ResultsSnapshot::default()
+    }
 }
 
 /// A published unit in a node's results.

@@ -336,10 +336,13 @@ group write-ins Write-in
 #[cfg(target_os = "linux")]
 fn import_dialogue_waits_for_enter_and_recommends_a_whole_sheet() {
     assert!(!check_dialogue("y", "\r").contains("delegates"));
-    let rules = check_dialogue("", "40\r\rmajority\r\rn\r\r15%\r\r\ry\r");
+    // The Democratic rule brings no further question. It and the second rule are rejected.
+    let keys = "40\rdemocratic\rn\r\rother\r\rmajority\r\rn\r\r\r15%\r\r\ry\r";
+    let rules = check_dialogue("", keys);
     let lines =
         "delegates at-large 40\ndelegates qualify at-least 15/100\ndelegates all more-than 1/2\n";
     assert!(rules.contains(lines), "{rules}");
+    assert!(!rules.contains("half-of-leader"), "{rules}");
 }
 
 /// Returns the rule file.

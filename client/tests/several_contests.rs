@@ -13,7 +13,7 @@ use caucus::{ContestId, UnitId, Worksheet};
 use ledger::{Command, CommandBody, Memory, Outcome, UnitView, UnixMillis, View};
 use receipt::Leaf;
 use receipt::leaf::{Gate, Role, Scope, StatedReason};
-use results::{Download, Issuer, Moment, Publication, PublicationInfo};
+use results::{Download, ElectionResult, Issuer, Moment, Publication, PublicationInfo, Visibility};
 use testkit::{Fixture, Night, Person};
 use tlog::{LeafHash, SignedNote};
 
@@ -81,6 +81,11 @@ impl Ledger {
 
     fn contest(&self, id: &str) -> View<'_, Memory> {
         self.whole().of_contest(Some(ContestId::parse(id).unwrap()))
+    }
+
+    fn result_of(&self, contest: &str) -> ElectionResult {
+        let result = ElectionResult::read(&self.contest(contest), Visibility::Released);
+        result.unwrap().unwrap()
     }
 
     fn unit(&self, id: &str) -> UnitView {

@@ -542,6 +542,55 @@ async fn moved_precinct_counts_in_its_new_district_and_its_county_stays_whole_on
     assert_eq!(whole_state["values"], serde_json::json!([[9], [9], [0]]));
 
     check_recount(&laptop, &run(0, "echo -n $TALLY_FINGERPRINT"));
+    check_ruling(&laptop, &rehearsal).await;
+}
+
+/// Dale's report ties district 2. The key holders record the party's ruling while an embargo is in force again.
+async fn check_ruling(laptop: &Laptop, rehearsal: &Rehearsal) {
+    let check = |code, script: &str, expected: &str| {
+        let script = format!("cd rehearsal; . ./tally.env; unset TALLY_READ_KEY\n{script}");
+        let output = laptop.run(code, &script);
+        assert!(output.contains(expected), "{script}\n{output}");
+    };
+    let publishers = "--reason over --yes --key=keys/publisher/publisher-{1,2}.key";
+    let reader = "--read-key keys/reader/reader-1.key";
+    let amend = "tally election amend --reason coin --yes --key keys/authority/A1.key";
+    let rule = |options: &str| format!("{amend} {reader} {options}");
+    let sign = |file: &str| format!("tally sign {file} --yes --key keys/authority/A2.key {reader}");
+
+    check(2, &rule("--ruling Ash --dry-run"), "no such tie");
+    let report = "tally sheet nye-dale | sed '/^ballots\\|ash/s/= 0/= 9/' | tally submit - --yes --key chairs/nye-dale.key";
+    check(0, report, "Received");
+    check(4, &rule("--ruling Ash=3 --dry-run"), "needs a closed night");
+    let close = format!("tally close {publishers}; tally hold --all {publishers}");
+    check(0, &close, "in force");
+    check(
+        4,
+        &format!("{amend} --ruling Ash=3 --dry-run"),
+        "--read-key",
+    );
+    let question = "3 delegates (President, District 2), for which Ash and Elm are tied";
+    check(2, &rule("--ruling Ash --dry-run"), question);
+    check(2, &rule("--ruling write-ins=3 --dry-run"), "who are tied");
+    check(
+        0,
+        &rule("--ruling Ash=3 --sign-only late.note"),
+        "cannot be replaced",
+    );
+    let options = "--ruling Ash --ruling elm=2 --part 'district 2' --sign-only ruling.note";
+    check(0, &rule(options), "gave 1 to Ash and 2 to Elm");
+    let afterwards = format!("{} 2>&1 | sed -n '/The state now/,$p'", sign("ruling.note"));
+    check(0, &afterwards, "ruling gives 2 delegates to Elm");
+    check(4, &sign("late.note"), "no longer open");
+
+    let path = "/v1/page/corrections?contest=president";
+    check(0, &format!("tally publish --all {publishers}"), "Recorded");
+    let corrections: Value = serde_json::from_str(&rehearsal.get(path).await).unwrap();
+    let newest = &corrections["edits"][0];
+    assert_eq!(
+        (&newest["kind"], &newest["reason"]),
+        (&"ruling".into(), &"coin".into())
+    );
 }
 
 /// The second verifier must agree with `results.json`.

@@ -25,6 +25,8 @@ mod certification;
 #[cfg(test)]
 mod cluster;
 #[cfg(test)]
+mod corrections;
+#[cfg(test)]
 mod embargo;
 #[cfg(test)]
 mod night;

@@ -14,7 +14,7 @@ use super::cluster::StoredCluster;
 use super::night::{StoredNight, json_of, output_of};
 use super::release::{Release, read_json};
 use super::surface::{Surface, check_kept, metric_names, route_names};
-use super::{certification, embargo};
+use super::{certification, corrections, embargo};
 
 /// Fields of an answer that describe the answering node, not the election.
 const FIELDS_OF_NODE: [&str; 3] = ["node", "leader_heard_ms_ago", "confirmed_by_majority"];
@@ -64,7 +64,8 @@ fn check_answers(cluster: &StoredCluster) -> anyhow::Result<()> {
         read_json(&cluster.night.original_folder.join("answers.json"))?;
     for (words, mut released) in answers {
         released.retain(|field, _| !FIELDS_OF_NODE.contains(&field.as_str()));
-        let released = Value::Object(released);
+        let mut released = Value::Object(released);
+        corrections::correct_answer(&mut released);
         let mut nodes = cluster.stored_api_addresses();
         if words != "results" {
             nodes.truncate(1);
@@ -111,15 +112,16 @@ fn check_export(cluster: &StoredCluster) -> anyhow::Result<()> {
     let file = cluster.night.original_folder.join("results.csv.xz");
     let released = output_of(Command::new("xz").arg("-dc").arg(file))?;
     let current = cluster.tally_output("export --format csv")?;
-    for (current, released) in current.lines().zip(released.lines()) {
-        let added = current.strip_prefix(released);
+    let [released, current] = corrections::comparable_rows(&released, &current);
+    for (current, released) in current.iter().zip(&released) {
+        let added = current.strip_prefix(released.as_str());
         ensure!(
             added.is_some_and(|added| added.is_empty() || added.starts_with(',')),
             "the exported row `{released}` became `{current}`"
         );
     }
-    let now = current.lines().count();
-    let before = released.lines().count();
+    let now = current.len();
+    let before = released.len();
     ensure!(now == before, "the export had {before} rows and has {now}");
     Ok(())
 }

@@ -298,8 +298,7 @@ async fn fetch(
             unit.map_err(|error| trust::no_answer_failure("fetch an added precinct", &error))?,
         );
     }
-    let published = PublishedSheets::of(rules, roster, added_units, &results.units)
-        .map_err(unusable_results)?;
-    let published = published.with_withdrawn(&results.withdrawn);
+    let published =
+        PublishedSheets::of(rules, roster, added_units, &results).map_err(unusable_results)?;
     Ok((published, results.tree_size))
 }

@@ -47,7 +47,7 @@ pub(crate) use cluster_client::cause::causes;
 pub(crate) use cluster_client::{Advise, CliError, CliResult, Exit, OrFail, file_io};
 pub(crate) use output::{Joined, Output, hex, print, sorted_keys, unanswered_failure, warn};
 pub(crate) use progress::Progress;
-pub(crate) use read_key::ReadKeyFlag;
+pub(crate) use read_key::{ReadKeyFlag, RulingReaderFlag};
 pub(crate) use rows::Rows;
 pub(crate) use secrets::{Passphrases, SessionKey};
 pub(crate) use signing_session::{ReasonFlag, SendOptions, SignerFlags, SigningSession};

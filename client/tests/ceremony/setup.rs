@@ -383,14 +383,28 @@ fn setup_does_not_lose_the_delegates_with_another_list() {
     let stage = stage(&["here/ana", "here/ben"]);
     assert!(
         stage
-            .refusal_of(&format!("{SETUP} --delegates 40 --delegate-threshold 15%"))
+            .refusal_of(&format!(
+                "{SETUP} --delegates 40 --delegate-rule democratic"
+            ))
             .contains("passphrase")
     );
+    stage.write("parts.csv", "Part,Delegates\nAt large,30\nPLEO,10\n");
+    stage.refusal_of(&format!("{SETUP_AGAIN} --delegates parts.csv"));
+    let rules = stage.text("live/rules.txt");
+    for line in ["leaders 10\n", "half-of-leader\n", "passed-on\n"] {
+        assert!(rules.contains(line), "{rules}");
+    }
+    let refusal = stage.refusal_of(&format!("{SETUP_AGAIN} --delegate-threshold 10%"));
+    assert!(refusal.contains("needs at least 15%"), "{refusal}");
     stage.write("list.csv", "County,Precinct\nAlder,North\nAlder,East\n");
-    for lossy in [SETUP.to_owned(), format!("{SETUP} --delegates 40")] {
+    for lossy in [
+        "",
+        "--delegates 40 --delegate-rule other",
+        "--delegates 40 --delegate-threshold 15%",
+    ] {
         assert!(
             stage
-                .refusal_of(&lossy)
+                .refusal_of(&format!("{SETUP} {lossy}"))
                 .contains("would lose its delegates")
         );
     }

@@ -2,20 +2,19 @@
 
 use caucus::{ElectionRules, Roster, Worksheet};
 use import::comparison::{Comparison, PublishedSheets, Shift};
-use proto::v1::UnitResult;
+use proto::v1::{ResultsSnapshot, UnitResult};
 
-use super::{counts, read, roster, unit_result, vote_rules};
+use super::{counts, read, roster, snapshot, unit_result, vote_rules};
 
 const HEADER: &str =
     "id,attendees,biden first,biden final,biden delegates,yang first,yang final,yang delegates\n";
 
 /// Results with the figures of a table, and zero in all other cells.
-fn results(rules: &ElectionRules, roster: &Roster, text: &str) -> Vec<UnitResult> {
+fn results(rules: &ElectionRules, roster: &Roster, text: &str) -> ResultsSnapshot {
     let units = read(rules, roster, text, None).unwrap().0.units.into_iter();
     let zeros = Worksheet::new(rules.cells().map(|cell| (cell, 0)), Vec::new());
-    units
-        .map(|(unit, cells)| unit_result(rules, &unit, &zeros.clone().with(cells)))
-        .collect()
+    let rows = units.map(|(unit, cells)| unit_result(rules, &unit, &zeros.clone().with(cells)));
+    snapshot(rows.collect())
 }
 
 fn effects(comparison: &Comparison<'_>) -> Vec<String> {
@@ -115,15 +114,11 @@ fn comparison_keeps_the_published_worth_beside_a_withheld_site() {
     let rules = ElectionRules::iowa_2020();
     let roster = roster();
     let mut rows = results(&rules, &roster, &format!("{HEADER}s1,10,10,10,4,0,0,0\n"));
-    rows[0].elects = 4;
-    let biden = rows[0]
-        .groups
-        .iter_mut()
-        .find(|row| row.group == "biden")
-        .unwrap();
-    biden.delegates = 4;
-    biden.sde_exact = "1/4".to_owned();
-    rows.push(UnitResult {
+    // A delegate equivalent of the pool stands for 40 people, and the site has 10.
+    let pool = &rules.pools()[0];
+    let attendees = (pool.id.to_string(), 40 * pool.worth.get());
+    rows.pool_attendees.extend([attendees]);
+    rows.units.push(UnitResult {
         unit: "s2".to_owned(),
         ..UnitResult::default()
     });
@@ -135,4 +130,71 @@ fn comparison_keeps_the_published_worth_beside_a_withheld_site() {
     let others = [&comparison.withheld_units, &comparison.unreported_units]
         .map(|units| units.iter().map(|it| it.id.as_str()).collect::<String>());
     assert_eq!(others, ["s2", "p1"]);
+}
+
+/// A vote with five delegates, and 100 voters in each precinct. The sheet of `a` has a typing error.
+fn vote_with_a_typo() -> (ElectionRules, Roster, ResultsSnapshot) {
+    let rules = vote_rules(
+        "must votes = ballots\ndelegates at-large 5\ndelegates rounding largest-fraction\n\
+         group ash Ash\ngroup elm Elm",
+    );
+    let roster = Roster::parse(
+        "precinct-tally/roster/v1\ncounty C - - - Polk\n\
+         unit a precinct C 100 Hall\nunit b precinct C 100 Mill\n",
+    )
+    .unwrap();
+    let results = results(
+        &rules,
+        &roster,
+        "id,ballots,ash,elm\na,20,10,105\nb,90,80,10\n",
+    );
+    (rules, roster, results)
+}
+
+#[test]
+fn comparison_takes_doubt_from_the_node_and_checks_only_claims() {
+    let (rules, roster, mut results) = vote_with_a_typo();
+    // Whom the node doubts, the campaign's row, and who keeps its figures from naming a leader.
+    for (doubtful_unit, row, expected) in [
+        (Some("a"), "b,,79,", "a"),
+        (Some("a"), "a,,11,", "a"),
+        (Some("a"), "a,,,10", ""),
+        // Reviewers have accepted the sheet.
+        (None, "a,20,10,106", ""),
+        // The chair's other figures need not fit the campaign's, but the roster and its own must.
+        (None, "b,,100,0", ""),
+        (None, "b,90,100,0", "b"),
+        (None, "b,,200,", "b"),
+    ] {
+        results.terms[0].doubtful_units = Vec::from_iter(doubtful_unit.map(str::to_owned));
+        let published = PublishedSheets::of(&rules, &roster, Vec::new(), &results).unwrap();
+        let counts = counts(&published, &format!("id,ballots,ash,elm\n{row}\n"));
+        let comparison = Comparison::of(&counts, &published).unwrap();
+        let [before, after] = comparison.rankings.map(|ranking| {
+            let units = ranking.iter().flat_map(caucus::Ranking::doubtful_units);
+            units.map(|it| it.id.as_str()).collect::<String>()
+        });
+        let expected = [doubtful_unit.unwrap_or_default(), expected];
+        assert_eq!([before, after], expected, "{row}");
+    }
+}
+
+#[test]
+fn comparison_names_a_move_while_another_sheet_is_in_doubt() {
+    let (rules, roster, mut results) = vote_with_a_typo();
+    results.terms[0].doubtful_units = vec!["a".to_owned()];
+    let published = PublishedSheets::of(&rules, &roster, Vec::new(), &results).unwrap();
+    let counts = counts(&published, "id,ash,elm\nb,40,50\n");
+    let comparison = Comparison::of(&counts, &published).unwrap();
+    let [before, after] = comparison.rankings.map(Option::unwrap);
+    let moves = after.delegate_moves(&before).unwrap();
+    assert_eq!(moves.to_string(), "1 delegate moves from Ash to Elm");
+}
+
+#[test]
+fn published_sheets_refuse_results_without_terms() {
+    let (rules, roster, mut results) = vote_with_a_typo();
+    results.terms.clear();
+    let error = PublishedSheets::of(&rules, &roster, Vec::new(), &results).unwrap_err();
+    assert!(error.contains("upgraded"), "{error}");
 }

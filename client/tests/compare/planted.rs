@@ -7,7 +7,7 @@ use import::comparison::{Comparison, PublishedSheets, cell_name};
 use results::page::area_name;
 use testkit::{Night, NightKind, NightSize, Random};
 
-use super::{counts, unit_result};
+use super::{counts, snapshot, unit_result};
 
 /// Cells with the published figure and the campaign's.
 type Mistakes = BTreeSet<(UnitId, Cell, u64, u64)>;
@@ -34,7 +34,8 @@ fn check(night_kind: NightKind, seeds: &[u64]) {
         .iter()
         .map(|it| unit_result(&night.rules, &it.unit, &it.worksheet))
         .collect();
-    let published = PublishedSheets::of(&night.rules, &night.roster, Vec::new(), &rows).unwrap();
+    let results = snapshot(rows);
+    let published = PublishedSheets::of(&night.rules, &night.roster, Vec::new(), &results).unwrap();
     for &seed in seeds {
         let (file, planted_mistakes) = copy_with_slips(&night, seed);
         let comparison = Comparison::of(&counts(&published, &file), &published).unwrap();

@@ -1,6 +1,6 @@
 //! Scores of a plan that is played against a ledger in memory.
 
-use caucus::{ContestId, Slot, Standing};
+use caucus::{ContestId, County, Roster, Slot, Standing, Unit};
 use drill::score::{DrillScore, MissState, ReceiptsCheck, Records, Task, TotalsCheck, Verdict};
 use drill::{Action, Event, Journal, JournalEntry, Mistake, Plan, StepResult};
 use ledger::{Memory, View};
@@ -210,6 +210,19 @@ fn score_of_an_unfinished_drill_passes_nothing_and_names_no_later_mistake() {
     );
 }
 
+/// Adds a test line that has the published figures of a precinct.
+fn add_test_line(records: &mut Records) {
+    let county = County::parse_line("county canary - 0 - Test line").unwrap();
+    let unit = Unit::parse_line("unit canary precinct canary - Test line").unwrap();
+    let mut all_records = records.units.values();
+    let shown_record = all_records.find(|it| it.is_published && it.current_figures().is_some());
+    let record = shown_record.unwrap().clone();
+    records.units.insert(unit.id.clone(), record);
+    let counties = records.roster.sections().cloned().chain([county]);
+    let roster = Roster::new(counties, records.roster.units().cloned().chain([unit]));
+    records.roster = roster.unwrap();
+}
+
 #[test]
 fn totals_check_finds_missing_sums_and_a_withheld_unit_that_counts() {
     for night_kind in NIGHT_KINDS {
@@ -218,17 +231,17 @@ fn totals_check_finds_missing_sums_and_a_withheld_unit_that_counts() {
         let differences = |records: &Records, csv: &str| {
             TotalsCheck::for_contest(records, None, csv.as_bytes()).differences
         };
+        add_test_line(&mut drill.records);
         assert_eq!(differences(&drill.records, &export), [""; 0]);
         for level in [",state,", ",county,"] {
             assert!(!differences(&drill.records, &export.replace(level, ",other,")).is_empty());
         }
         assert!(!differences(&drill.records, "").is_empty());
-        let shown_record = drill
-            .records
-            .units
-            .values_mut()
-            .find(|unit| unit.is_published && unit.current_figures().is_some());
-        shown_record.unwrap().is_published = false;
+        let shown_record =
+            drill.records.units.iter_mut().find(|(id, it)| {
+                !id.is_canary() && it.is_published && it.current_figures().is_some()
+            });
+        shown_record.unwrap().1.is_published = false;
         assert!(!differences(&drill.records, &export).is_empty());
     }
 }

@@ -53,10 +53,10 @@ fn statement_of_iowa_2012_names_corrected_and_lost_precincts() {
         log.report(unit, [paul, romney + u64::from(unit < 139), santorum]);
     }
     log.close(reason("the night is over"));
-    let canvass = results::canvass::Canvass::read(&log.view(), results::Visibility::Everything);
+    let result = results::ElectionResult::read(&log.view(), results::Visibility::Everything);
+    let canvass = results::canvass::Canvass::read(&log.view(), &result.unwrap().unwrap());
     assert!(
         canvass
-            .unwrap()
             .unwrap()
             .lead
             .outlook

@@ -1,7 +1,6 @@
 //! Hawaii's general election of 2018: 249 precincts, two contests with several seats, and two thresholds.
 
 use caucus::Decision;
-use results::{Summary, Visibility};
 use testkit::{Night, shared_data};
 
 use super::iowa_2018::{outlook_of, published_totals};
@@ -14,8 +13,9 @@ fn ledger_without(unit: &str) -> Ledger {
 }
 
 fn assert_headline(ledger: &Ledger, contest: &str, expected: &str) {
-    let summary = Summary::read(&ledger.contest(contest), Visibility::Released);
-    let headline = summary.unwrap().unwrap().ranking().unwrap().headline_text();
+    let result = ledger.result_of(contest);
+    let ranking = result.only_contest().unwrap().ranking();
+    let headline = ranking.unwrap().headline_text();
     assert!(headline.contains(expected), "{headline}");
 }
 

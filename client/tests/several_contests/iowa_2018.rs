@@ -63,14 +63,15 @@ pub(super) fn outlook_of(ledger: &Ledger, contest: &str) -> Outlook {
         open_reason: (it.standing == caucus::Standing::UnderReview)
             .then_some(caucus::OpenReason::UnderReview),
     });
-    caucus::outlook(rules.first_contest(), &roster, states, &BTreeMap::new())
-        .unwrap()
-        .remove(0)
+    let claims = BTreeMap::new();
+    let decisions = view.party_decisions().unwrap();
+    let outlooks = caucus::outlook(rules.first_contest(), &roster, states, &claims, &decisions);
+    outlooks.unwrap().remove(0)
 }
 
 /// The two numbers of "27 of 27 precincts" on the results page.
 fn reporting_counts(ledger: &Ledger, contest: &str) -> [u64; 2] {
-    let page = json!(Totals::read(&ledger.contest(contest), &Colours::default()).unwrap());
+    let page = json!(Totals::new(&ledger.result_of(contest), &Colours::default()));
     ["reported_once", "units"].map(|name| page["whole"]["progress"][name].as_u64().unwrap())
 }
 

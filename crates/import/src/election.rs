@@ -60,7 +60,7 @@ pub use contest_assignment::ContestAssignment;
 pub use contest_columns::{ContestColumns, TableDoubts};
 pub use contest_warnings::{doubtful_line_warnings, seats_warning};
 pub use contests::contests;
-pub use delegates::DelegateSettings;
+pub use delegates::{DelegateSettings, RuleName};
 pub use ids::first_unusable_code;
 pub use joined_rows::JoinRows;
 pub use list::{HeadingUse, ParsedPrecincts, read_precincts};

@@ -1,11 +1,12 @@
-//! Reads the lists that people make: precincts, candidates, contests, chairs and staff. `comparison` compares a
-//! campaign's figures with the published ones. This crate asks no questions and prints nothing.
+//! Reads the lists that people make: precincts, candidates, contests, delegates, chairs and staff. `comparison` compares
+//! a campaign's figures with the published ones. This crate asks no questions and prints nothing.
 
 pub mod candidates;
 pub mod card_numbers;
 pub mod chair_file;
 pub mod comparison;
 pub mod contest_file;
+pub mod delegate_file;
 pub mod election;
 pub mod file_kind;
 pub mod names;

@@ -55,7 +55,6 @@ impl Newsroom {
             "{node} after {cursor}: {page}"
         );
         let rows = page["rows"].as_array().into_iter().flatten();
-        let rows = rows.filter(|row| row["unit"] != "canary");
         let changes = rows.filter_map(|row| row["changes"].as_array()).flatten();
         let reports = changes.filter(|it| it["kind"] == "report" || it["kind"] == "correction");
         let mut leaves: Vec<u64> = reports.filter_map(|it| it["leaf"].as_u64()).collect();

@@ -266,8 +266,9 @@ fn national_seats<'r>(rules: &'r ElectionRules, audit: &AuditResult) -> Vec<(&'r
         return Vec::new();
     }
     let contest = rules.only_contest();
-    let Some(national) = contest.and_then(|it| caucus::allocate_national(it, &audit.results))
-    else {
+    let decisions = caucus::PartyDecisions::default();
+    let allocate = |it| caucus::allocate_national(it, &audit.results, &decisions);
+    let Some(national) = contest.map(AsRef::as_ref).and_then(allocate) else {
         return Vec::new();
     };
     let groups = rules.groups().iter();

@@ -18,6 +18,8 @@ other figures that no reviewer has settled. So are games of chance without a rec
 outcome is decided if all of them together cannot change who has a seat, or whether a threshold is reached.
 Write-ins count as a rival.
 
+With national delegates it also prints each part of them: the quotas, and the fewest votes that would move one.
+
 With several contests the command prints the outcome of each. --contest lists the precincts of one.
 
 Examples:
@@ -106,6 +108,7 @@ fn outlook_text(outlook: &v1::Outlook, wording: &Wording) -> String {
         |area: &v1::ContestOutlook| outlook.outcomes.first().filter(|_| area.id == "state");
     let areas = areas.map(|it| area_text(it, outcome(it), wording));
     let mut sections: Vec<String> = areas.collect();
+    sections.extend(outlook.delegates.iter().map(delegates_text));
     if !outlook.contrary_records.is_empty() {
         let records = outlook.contrary_records.iter();
         let lines = records.map(|it| {
@@ -121,6 +124,27 @@ fn outlook_text(outlook: &v1::Outlook, wording: &Wording) -> String {
     }
     sections.extend(outlook.unreleased.then(|| UNPUBLISHED_NOTICE.to_owned()));
     sections.join("\n\n")
+}
+
+fn delegates_text(part: &v1::DelegatePart) -> String {
+    let rows = part.lines.iter().map(|it| {
+        let share = Some(&it.share).filter(|it| !it.is_empty());
+        let share = share.map_or_default(|it| format!("{it}%"));
+        let name = format!("  {}", it.name);
+        [
+            name,
+            it.total.clone(),
+            share,
+            it.quota.clone(),
+            it.delegates.to_string(),
+        ]
+    });
+    let lines = table(
+        ["  candidate", "total", "share", "quota", "delegates"],
+        rows,
+    );
+    let seats = count_with_noun(part.seats, "delegate");
+    format!("{}: {seats}\n{lines}\n  {}", part.name, part.notes)
 }
 
 /// `outcome` is absent for a district.

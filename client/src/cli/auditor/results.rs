@@ -195,7 +195,7 @@ impl Snapshot {
         let progress = precinct_progress(wire);
         // Zeros would look like a count.
         let is_all_withheld = progress.not_published > 0
-            && progress.not_published == wire.units_total.saturating_sub(progress.not_reported);
+            && progress.not_published == progress.precincts.saturating_sub(progress.not_reported);
         if is_all_withheld || wire.embargoed && !wire.unreleased {
             return self.heading(wording);
         }

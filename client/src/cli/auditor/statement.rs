@@ -3,11 +3,11 @@
 use std::path::PathBuf;
 
 use admin::auditor::log::verify::{State, verify_failure, verify_with_certified};
-use caucus::{Standing, with_commas};
+use caucus::with_commas;
 use clap::Args;
 use files::dates::zone_name;
 use jiff::tz::TimeZone;
-use ledger::{Fault, View};
+use ledger::View;
 use print::statement::{CoveredLog, Document};
 use results::OfficialStatus;
 use results::canvass::CanvassContest;
@@ -105,20 +105,17 @@ impl PrintStatement {
     ) -> CliResult {
         let view = View::new(state);
         let document = Document::read(&view, log, zone).or_fail(Exit::Failed, READ_ERROR)?;
-        let mut document =
-            document.ok_or_else(|| CliError::new(Exit::CannotVerify, "the log is empty"))?;
+        let mut document = document.ok_or_else(|| CliError::new(Exit::Failed, READ_ERROR))?;
         document.lists_precincts = self.precincts;
         document.site_url = self.readers.address();
         let statement = document.statement(self.paper.into());
         let statement = statement.or_fail(Exit::Failed, READ_ERROR)?;
         let pdf = statement.to_pdf(self.paper.into());
         let pdf = pdf.or_fail(Exit::Failed, "cannot draw the statement")?;
-        let reports = reports_text(&view).or_fail(Exit::Failed, READ_ERROR)?;
+        let reports = reports_text(document.progress());
         drop(progress);
-        if let Ok(Some(rules)) = view.shared_rules() {
-            names::warn_of_unprintable_rules(&rules);
-        }
-        let official = log.official_status;
+        names::warn_of_unprintable_rules(&log.result.rules);
+        let official = log.result.official;
         self.write(&pdf, log)?;
         let printed = PrintedStatement {
             file: self.out.display().to_string(),
@@ -157,19 +154,18 @@ impl PrintStatement {
     fn covered_part<'s>(
         &self,
         latest: &'s State<'s>,
-        certified: Option<&'s State<'s>>,
+        certified: &'s [State<'s>],
     ) -> CliResult<(CoveredLog, &'s State<'s>)> {
         let view = View::new(latest);
         let log = CoveredLog::read(&view).or_fail(Exit::Failed, READ_ERROR)?;
-        let size = view.tree_size().or_fail(Exit::Failed, READ_ERROR)?;
+        let log = log.ok_or_else(|| CliError::new(Exit::CannotVerify, "the log is empty"))?;
+        let size = log.result.state.log_head.size;
         if self.source.has_later_leaves(size) {
             warn(LATER_LEAVES_WARNING);
         }
-        // A certification that has ended covers nothing.
-        let state = certified.filter(|_| log.size < size).unwrap_or(latest);
-        if View::new(state).root().ok() != log.root {
-            return Err(CliError::new(Exit::Failed, READ_ERROR));
-        }
+        let is_covered = |state: &&State<'_>| View::new(*state).root().ok() == log.root;
+        let state = certified.iter().chain([latest]).find(is_covered);
+        let state = state.ok_or_else(|| CliError::new(Exit::Failed, READ_ERROR))?;
         Ok((log, state))
     }
 
@@ -178,7 +174,7 @@ impl PrintStatement {
         if old_pdf.as_deref() == Some(pdf) {
             return Ok(());
         }
-        if old_pdf.is_some() && log.official_status == OfficialStatus::Corrected {
+        if old_pdf.is_some() && log.result.official == OfficialStatus::Corrected {
             let what = format!(
                 "Corrected since certification: `{}` is out of date, and was not replaced",
                 self.out.display()
@@ -188,7 +184,7 @@ impl PrintStatement {
         }
         let advice = "it differs from this statement, perhaps only by the options on its last page; give --out another name";
         file_io::expect_absent(&self.out, advice)?;
-        if log.is_embargoed {
+        if log.result.state.is_embargoed {
             file_io::write_private(&self.out, pdf)
         } else {
             file_io::write_new(&self.out, pdf)
@@ -207,31 +203,17 @@ impl PrintStatement {
 }
 
 /// How many precincts have a report, have none, and are under review.
-fn reports_text(view: &View<'_, State<'_>>) -> Result<String, Fault> {
-    let roster = view.shared_roster()?;
-    let mut reported: u64 = 0;
-    let mut unreported: u64 = 0;
-    let mut under_review: u64 = 0;
-    for unit in roster.iter().flat_map(|it| it.real_units()) {
-        if view.head(&unit.id)?.is_some() {
-            reported = reported.saturating_add(1);
-        } else {
-            unreported = unreported.saturating_add(1);
-        }
-        if view.standing(&unit.id)? == Standing::UnderReview {
-            under_review = under_review.saturating_add(1);
-        }
-    }
-    Ok(format!(
+fn reports_text(progress: results::Progress) -> String {
+    format!(
         "Precincts: {} reported, {} without a report, {} under review.",
-        with_commas(&reported),
-        with_commas(&unreported),
-        with_commas(&under_review)
-    ))
+        with_commas(&progress.included_count()),
+        with_commas(&progress.not_reported),
+        with_commas(&progress.under_review)
+    )
 }
 
 fn warn_of_embargo(log: &CoveredLog) {
-    if log.is_embargoed {
+    if log.result.state.is_embargoed {
         warn(
             "the statement has figures that are under embargo: only you can read the file; keep it off web servers",
         );
@@ -240,10 +222,10 @@ fn warn_of_embargo(log: &CoveredLog) {
 
 fn warn_of_later_records(log: &CoveredLog, document: &Document<'_, State<'_>>) {
     let certified = &document.canvass;
-    if let Some(latest) = &log.canvass
-        && (!log.later_records.is_empty()
-            || latest.lead != certified.lead
-            || latest.contests != certified.contests)
+    let latest = &log.canvass;
+    if !log.later_records.is_empty()
+        || latest.lead != certified.lead
+        || latest.contests != certified.contests
     {
         warn(&format!(
             "the statement lacks what was recorded after the certification; `tally outlook` names it; certify again to include it. Now:\n{}",

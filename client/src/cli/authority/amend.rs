@@ -1,7 +1,11 @@
 //! `tally election amend`: corrects names, the title or the telephone number, adds a candidate, or moves a precinct.
+//! It also records the party's rulings, which are leaves of their own kind.
+
+mod ruling;
 
 use std::collections::BTreeSet;
 use std::fmt::Display;
+use std::path::Path;
 
 use caucus::{
     ContestId, ContestRules, DistrictId, Edit, EditSubject, ElectionRules, Group, GroupId, Roster,
@@ -14,10 +18,23 @@ use receipt::{Election, Leaf};
 
 use crate::cli::shared::contests::headings;
 use crate::cli::shared::{
-    ActArgs, CliError, CliResult, Exit, Joined, OrFail, ReasonFlag, SigningSession, args, names,
+    ActArgs, CliError, CliResult, Exit, Joined, OrFail, ReasonFlag, RulingReaderFlag,
+    SigningSession, args, names,
 };
 
-/// Correct a name, the title, the telephone number or a district, or add a candidate.
+/// The options that make an amendment.
+const EDIT_OPTIONS: [&str; 8] = [
+    "rename_candidate",
+    "rename_contest",
+    "rename_precinct",
+    "move_precinct",
+    "rename_county",
+    "add_candidate",
+    "title",
+    "telephone",
+];
+
+/// Correct a name, the title, the telephone number or a district, add a candidate, or record a ruling.
 #[derive(Debug, Args)]
 #[command(group(ArgGroup::new("edits").required(true).multiple(true)))]
 #[command(after_help = "\
@@ -29,10 +46,14 @@ that another has or had. A candidate can be added only while no precinct has a r
 and voided reports do not count. `tally roster` adds precincts and withdraws candidates.
 If the election has several contests, --contest says in which one a candidate is added or renamed.
 
+After the close, --ruling records how the party has settled a tie or an open delegate. A ruling cannot
+be replaced. It has no effect while corrected figures raise another question.
+
 Examples:
   tally election amend --rename-candidate 'Ana Pena=Ana Peña' --reason misspelt --key A1.key --key A2.key
   tally election amend --add-candidate 'Bo Best' --reason 'filed late' --key A1.key --sign-only add.note
-  tally sign add.note --key A2.key")]
+  tally sign add.note --key A2.key
+  tally election amend --ruling 'Bo Best' --part 'district 3' --reason 'coin toss' --key A1.key --key A2.key")]
 pub(crate) struct AmendElection {
     /// Correct a candidate's name. Repeat it for each.
     #[arg(long, value_name = "OLD=NEW", value_parser = parse_renaming, group = "edits")]
@@ -52,7 +73,13 @@ pub(crate) struct AmendElection {
     /// Add a candidate. The id is made from the name, unless you give ID=NAME. Repeat it for each.
     #[arg(long, value_name = "NAME", group = "edits")]
     add_candidate: Vec<String>,
-    /// The contest of the added or renamed candidates, by its id or name.
+    /// Give a tied seat or open delegates to this candidate: one, or NUMBER. Repeat it for each.
+    #[arg(long, value_name = "NAME[=NUMBER]", value_parser = ruling::parse_share, group = "edits", conflicts_with_all = EDIT_OPTIONS)]
+    ruling: Vec<(String, u64)>,
+    /// What the ruling is about, if several questions are open: `district 3`, `at large`, `party leaders` or `seats`.
+    #[arg(long, value_name = "PART", conflicts_with_all = EDIT_OPTIONS)]
+    part: Option<String>,
+    /// The contest of the candidates or of the ruling, by its id or name.
     #[arg(long, value_name = "ID")]
     contest: Option<String>,
     /// The election's new title.
@@ -63,6 +90,8 @@ pub(crate) struct AmendElection {
     telephone: Option<Telephone>,
     #[command(flatten)]
     why: ReasonFlag,
+    #[command(flatten)]
+    reader: RulingReaderFlag,
 }
 
 #[derive(Debug, Clone)]
@@ -74,7 +103,15 @@ struct Renaming {
 impl ActArgs for AmendElection {
     const READS_FIGURES: bool = false;
 
+    fn read_key(&self) -> Option<&Path> {
+        let file = self.reader.read_key.as_deref();
+        file.filter(|_| !self.ruling.is_empty())
+    }
+
     async fn leaf(self, session: &SigningSession) -> CliResult<Leaf> {
+        if !self.ruling.is_empty() {
+            return ruling::make_leaf(self, session).await;
+        }
         let mut edits = self.edits(session.rules(), session.roster())?;
         for Renaming { old, new } in &self.rename_precinct {
             let id = find_precinct(session, old).await?;

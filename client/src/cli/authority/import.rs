@@ -17,7 +17,7 @@ use caucus::{ElectionRules, Roster, Telephone};
 use clap::Args;
 use import::candidates::{self, CandidateList};
 use import::contest_file::{self, ContestFile};
-use import::election::{self, DelegateSettings, NightTemplate, WinningRule};
+use import::election::{self, DelegateSettings, NightTemplate, RuleName, WinningRule};
 use jiff::tz::TimeZone;
 use setup::size;
 
@@ -64,7 +64,7 @@ blank cell repeats the contest above it. For a question write `Yes/No` as the ca
 of `contests`, LIST may have a column with a contest's name, and `x` or `yes` where it is asked,
 or a column such as `House District`. The table's further columns are `district`, `county`,
 `seats`, `vote for`, `needs` with `majority`, `two thirds` or `60% of ballots`, and `blank ballots`
-with `yes` or `no`. The four options about national delegates are columns of the same names. If
+with `yes` or `no`. The five options about national delegates are columns of the same names. If
 only some voters of a precinct have a contest, write `part` in its column or `(part)` after its name.
 
 The election gets an embargo, the safeguards, a test line and, where ballots are cast, lines for blank
@@ -188,14 +188,17 @@ impl ImportOptions {
                     || new.rounding != old.rounding
                         && flags.rounding.is_none()
                         && flags.takes_all_threshold.is_none()
+                    || flags.rule_name.is_none()
+                        && (old.lowers_threshold && !new.lowers_threshold
+                            || old.passes_on_withdrawn && !new.passes_on_withdrawn)
             },
         );
-        if !is_lost {
+        if !is_lost || flags.rule_name == Some(RuleName::Democratic) {
             return Ok(());
         }
         Err(CliError::usage("the election would lose its delegates, or a part of their rule; nothing was changed")
             .why(format!("it has {}", old.in_words()))
-            .advise("give the whole rule again; to drop a part, write `none`, as in --delegate-threshold none"))
+            .advise("give the whole rule again; to drop a part, write `none`, as in --delegate-threshold none or --delegate-rule none"))
     }
 
     /// Whether no option but `--yes` was given.
@@ -273,6 +276,8 @@ impl ImportOptions {
         let rules = self
             .partial
             .apply_or_ask(rules, template, &settings, dialogue)?;
+        self.delegates
+            .read_parts_file(&rules, &roster, &mut settings)?;
         delegates::ask(&rules, &roster, &mut settings, dialogue, output)?;
         let rules = delegates::apply(rules, &roster, &settings, None)?;
         delegates::check_district_cells(&rules, &parsed_list)?;
@@ -303,13 +308,14 @@ impl ImportOptions {
         Ok(roster)
     }
 
-    /// Whether the options or the table of contests say that delegates go by district.
+    /// Whether the options or the table of contests say that delegates go by district. A table of parts may.
     fn needs_districts(&self, contests: Option<&ContestFile<'_>>) -> bool {
         let flags = self.delegates.flag_values();
         let in_table = contests.iter().flat_map(|it| &it.contests);
         let settings = in_table.map(|it| &it.delegate_settings).chain([&flags]);
         let mut allocations = settings.filter_map(|it| it.allocation.as_ref());
         allocations.any(|it| it.to_lowercase().contains("district"))
+            || self.delegates.parts_file().is_some()
     }
 
     fn choose_template(&self, dialogue: Dialogue) -> CliResult<NightTemplate> {

@@ -13,7 +13,7 @@ use rayon::iter::{IntoParallelIterator as _, ParallelIterator as _};
 use receipt::Leaf;
 use receipt::leaf::TotalsRef;
 use results::canvass::Canvass;
-use results::{Announcement, Visibility};
+use results::{ElectionResult, Summary, Visibility};
 use tlog::{LeafIndex, leaf_hash};
 
 use crate::cli::auditor::canvass::summary_text;
@@ -51,16 +51,15 @@ pub(super) fn verify_and_describe(
         );
         // This parses all leaves on all cores, and the state keeps them for the canvass.
         let card_changes = card_change_lines(&view)?;
-        let (outcomes, canvass) = rayon::join(
-            || Announcement::of_contests(&view, Visibility::Everything),
-            || Canvass::read(&view, Visibility::Everything),
-        );
-        let outcomes = outcomes?.into_iter().map(|it| format!("  {}", it.text()));
-        let canvass = canvass?.filter(|it| it.has_paper);
+        let Some(result) = ElectionResult::read(&view, Visibility::Everything)? else {
+            return Ok(None);
+        };
+        let outcomes = result.announcements().map(|it| format!("  {}", it.text()));
+        let canvass = Some(Canvass::read(&view, &result)?).filter(|it| it.has_paper);
         let lines = [heading]
             .into_iter()
             .chain(outcomes)
-            .chain(unreported_line(&view)?)
+            .chain(unreported_line(&result))
             .chain(card_changes)
             .chain(canvass.as_ref().map(summary_text));
         Ok::<_, Fault>(Some(lines.joined("\n")))
@@ -72,17 +71,12 @@ pub(super) fn verify_and_describe(
     })
 }
 
-fn unreported_line<T: Tables>(view: &View<'_, T>) -> Result<Option<String>, Fault> {
+fn unreported_line(summary: &Summary) -> Option<String> {
     const MAX_NAMED: usize = 30;
-    let roster = view.shared_roster()?;
-    let mut names = Vec::new();
-    for unit in roster.iter().flat_map(|it| it.real_units()) {
-        if view.head(&unit.id)?.is_none() {
-            names.push(format!("{} ({})", unit.name, unit.id));
-        }
-    }
-    let list = describe::abridged_list(names, MAX_NAMED);
-    Ok(list.map(|list| format!("Precincts without a report: {list}.")))
+    let missing = summary.precincts().filter(|it| !it.has_reported());
+    let names = missing.map(|it| format!("{} ({})", it.unit.name, it.unit.id));
+    let list = describe::abridged_list(names.collect::<Vec<_>>(), MAX_NAMED)?;
+    Some(format!("Precincts without a report: {list}."))
 }
 
 /// A line for each time that headquarters' cards gave or accepted figures, or that any card replaced some.

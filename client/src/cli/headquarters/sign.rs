@@ -14,8 +14,8 @@ use tlog::SignedNote;
 use super::certify;
 use crate::cli::shared::confirm_and_send::{Acts, PendingAct};
 use crate::cli::shared::{
-    CliError, CliResult, Exit, Joined, Output, SignerFlags, SigningSession, current_report, effect,
-    file_io, warn,
+    CliError, CliResult, Exit, Joined, Output, RulingReaderFlag, SignerFlags, SigningSession,
+    current_report, effect, file_io, warn,
 };
 
 /// Show a signed act, add a signature, and send it.
@@ -40,6 +40,8 @@ pub(crate) struct SignNote {
     #[arg(long)]
     early: bool,
     #[command(flatten)]
+    reader: RulingReaderFlag,
+    #[command(flatten)]
     signers: SignerFlags,
 }
 
@@ -54,6 +56,9 @@ impl SignNote {
         let mut session = self.signers.open_with_locked_keys(output).await?;
         let mut exit = Exit::Done;
         for acts in &notes {
+            if let Leaf::Ruling(_) = acts.first.leaf {
+                session.read_with(self.reader.read_key.as_deref())?;
+            }
             // If one note is refused, continue with the others: a stolen key must be revoked.
             let act_exit = add_signature(&mut session, acts).await?;
             exit = Exit::first_failure([exit, act_exit]);
@@ -138,7 +143,7 @@ async fn add_signature(session: &mut SigningSession, acts: &Acts) -> CliResult {
     let names = signatures.map(|line| &line.name).joined(" and ");
     session.output.say(&format!("signed so far by {names}"));
     let is_publish_or_hold = effect::as_publish_or_hold(leaf).is_some();
-    if !is_publish_or_hold && !matches!(leaf, Leaf::Amend(_) | Leaf::Enrol(_)) {
+    if !is_publish_or_hold && !matches!(leaf, Leaf::Amend(_) | Leaf::Enrol(_) | Leaf::Ruling(_)) {
         session.unlock_read_key().await?;
     }
     certify::show_certified(session, leaf).await?;

@@ -1,5 +1,7 @@
 //! A command that signs one act: its flags, the leaf that it makes, and the question before signing.
 
+use std::path::Path;
+
 use clap::{Args, Command};
 use proto::v1::{ActEffect, GetEffectRequest};
 use receipt::Leaf;
@@ -24,6 +26,11 @@ pub(crate) trait ActArgs: Args {
 
     fn may_be_early(&self) -> bool {
         false
+    }
+
+    /// The file of a key that reads figures instead of the first signer's.
+    fn read_key(&self) -> Option<&Path> {
+        None
     }
 
     /// Makes the leaf to sign. If a person needs more facts to decide, print them here.
@@ -66,6 +73,7 @@ impl<A: ActArgs> ActCommand<A> {
             if A::READS_FIGURES {
                 session.unlock_read_key().await?;
             }
+            session.read_with(self.act.read_key())?;
             let scopes = self.act.narrower_scopes();
             let may_be_early = self.act.may_be_early();
             let leaf = self.act.leaf(&session).await?;

@@ -167,8 +167,7 @@ pub(crate) fn delegate_plans(rules: &ElectionRules, roster: &Roster) -> Vec<Stri
 /// A table of a rule's parts with their precincts, voters and delegates, and the rules that Tally cannot apply.
 pub(crate) fn delegate_plan(rule: &DelegateRule, rules: &SheetRules, roster: &Roster) -> String {
     const CANNOT_APPLY: &str = "Does your party also have one of the following rules? Tally cannot apply them; see delegates.md.
-  - a lower threshold, or none, if nobody or only few reach it
-  - passing on the delegates of a candidate who has left the race
+  - a lower threshold if few reach it, or passing on delegates, except with --delegate-rule democratic
   - a majority in one district taking that district, or different rules for different parts
   - a spare delegate for the winner, or a fixed number for the runner-up";
     let sizes = district_sizes(rules, roster);
@@ -195,5 +194,10 @@ pub(crate) fn delegate_plan(rule: &DelegateRule, rules: &SheetRules, roster: &Ro
         rows.extend((seats > Delegates::ZERO).then(|| row(name.to_owned(), &total_size, seats)));
     }
     let table = table(["part", "precincts", "voters", "delegates"], rows);
+    if rule.is_democratic() {
+        return format!(
+            "{table}\nCompare the rule and these parts with your state's delegate selection plan."
+        );
+    }
     format!("{table}\n{CANNOT_APPLY}")
 }

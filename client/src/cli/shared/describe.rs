@@ -272,6 +272,13 @@ impl Describer<'_> {
             Leaf::Revoke(revoke) => revocation(revoke, self.wording),
             Leaf::Roster(change) => vec![self.roster_change(&change.edit)],
             Leaf::Amend(amend) => amend::amendment_lines(amend, self.election),
+            Leaf::Ruling(ruling) => vec![
+                "Record a ruling of the party; it cannot be replaced".to_owned(),
+                format!(
+                    "  {}",
+                    ruling.in_words(self.election.latest_version().rules())
+                ),
+            ],
             Leaf::Close(close) => self.close(close),
             Leaf::Totals(_) => vec!["Totals, derived from the log".to_owned()],
         }

@@ -106,6 +106,7 @@ pub(crate) fn state_lines(answer: &ActEffect) -> Vec<String> {
     rows.push(row("reported", progress));
     rows.push(row("published", published_text(night)));
     rows.push(row("night", phase_text(night, wording)));
+    rows.extend(answer.summaries.iter().filter_map(headline_row));
     // Only elections with an embargo have this role.
     if night.keys.contains_key(Role::Reader.as_str()) {
         rows.push(row("embargo", embargo_text(night)));

@@ -55,6 +55,19 @@ pub(crate) struct ReadKeyFlag {
     cached_key: Arc<OnceLock<CliResult<SignerKey>>>,
 }
 
+// The authority's keys read no figures. The passphrase files are those of the keys that sign.
+#[derive(Debug, Args)]
+pub(crate) struct RulingReaderFlag {
+    /// For a ruling under an embargo: the secret key of a reader.
+    #[arg(
+        long,
+        env = "TALLY_READ_KEY",
+        value_name = "FILE",
+        hide_env_values = true
+    )]
+    pub(crate) read_key: Option<PathBuf>,
+}
+
 impl ReadKeyFlag {
     pub(crate) fn new(read_key: Option<PathBuf>) -> Self {
         Self {

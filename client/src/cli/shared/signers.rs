@@ -86,7 +86,7 @@ pub(crate) fn check(
 }
 
 fn needed_signatures(election: &Election, leaf: &Leaf) -> usize {
-    if matches!(leaf, Leaf::Amend(_)) {
+    if matches!(leaf, Leaf::Amend(_) | Leaf::Ruling(_)) {
         let threshold = election.latest_version().manifest().authority.threshold;
         return usize::try_from(threshold).unwrap_or(usize::MAX);
     }

@@ -178,6 +178,15 @@ impl SigningSession {
         self.use_first_key_for_reads()
     }
 
+    /// Under an embargo, reads figures with the key in this file from now on.
+    pub(crate) fn read_with(&mut self, file: Option<&Path>) -> CliResult<()> {
+        if let Some(file) = file.filter(|_| self.rules().has_embargo()) {
+            let key = self.options.passphrases.open_signer(self.output, file)?;
+            self.connections = self.connections.take().map(|it| it.reading_with(&key));
+        }
+        Ok(())
+    }
+
     fn use_first_key_for_reads(&mut self) -> CliResult<()> {
         let key = self.first_key()?;
         self.connections = self.connections.clone().map(|it| it.reading_with(key));

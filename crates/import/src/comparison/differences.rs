@@ -5,8 +5,7 @@ use std::collections::BTreeMap;
 
 use caucus::{Cell, Difference, Line, Ranking, TotalsError, Unit, Worksheet};
 
-use super::effect::{UnitImpact, ranking};
-use super::{ClaimedFigures, PublishedSheets};
+use super::{ClaimedFigures, PublishedSheets, UnitImpact};
 
 /// A campaign's figures beside the published ones.
 #[derive(Debug, Default)]
@@ -31,6 +30,8 @@ pub struct DifferingUnit<'a> {
     pub cells: Vec<Difference>,
     /// What these cells would change together.
     pub effect: UnitImpact,
+    /// Whether the sheet with these cells cannot be right.
+    pub(super) is_in_doubt: bool,
 }
 
 impl<'a> Comparison<'a> {
@@ -56,7 +57,8 @@ impl<'a> Comparison<'a> {
                 None => comparison.unreported_units.push(unit),
             }
         }
-        let rankings = rankings(published, &comparison.differing_units)?;
+        let claimed_ranking = published.ranking(&comparison.differing_units)?;
+        let rankings = [published.ranking(&[])?, claimed_ranking];
         let last_seat_pair = rankings.first().and_then(|it| last_seat_pair(it.as_ref()?));
         comparison.differing_units.sort_by_cached_key(|it| {
             let at_last_seat = last_seat_pair.map(|pair| it.effect.total_shift_of(pair));
@@ -84,22 +86,6 @@ fn last_seat_pair(ranking: &Ranking) -> Option<&[Line]> {
     pair.filter(|_| seats > 1)
 }
 
-/// The ranking of the published sheets, and the one with the campaign's figures.
-fn rankings(
-    published: &PublishedSheets,
-    differing_units: &[DifferingUnit<'_>],
-) -> Result<[Option<Ranking>; 2], TotalsError> {
-    let claims = differing_units.iter();
-    let claims = claims.map(|it| (&it.unit.id, &it.effect.resulting_sheet));
-    let claimed_sheets: BTreeMap<_, _> = claims.collect();
-    let mut sheets: Vec<_> = published.unit_sheets().collect();
-    let published_ranking = ranking(published, &sheets)?;
-    for (unit, sheet) in &mut sheets {
-        *sheet = claimed_sheets.get(&unit.id).unwrap_or(sheet);
-    }
-    Ok([published_ranking, ranking(published, &sheets)?])
-}
-
 impl<'a> DifferingUnit<'a> {
     fn new(
         published: &PublishedSheets,
@@ -124,7 +110,9 @@ impl<'a> DifferingUnit<'a> {
         cells.sort_by_key(|it| Reverse((is_ranking_cell(&it.cell), difference_size(it))));
         let claimed_cells = cells.iter().map(|it| (it.cell.clone(), it.other_figure));
         let effect = UnitImpact::new(published, unit, sheet, sheet.clone().with(claimed_cells))?;
+        let sheets = [sheet, &effect.resulting_sheet];
         Ok(Some(Self {
+            is_in_doubt: published.is_claim_in_doubt(unit, sheets, stated_cells),
             unit,
             cells,
             effect,

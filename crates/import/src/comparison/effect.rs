@@ -2,14 +2,14 @@
 //!
 //! An effect belongs to a unit, not to a cell, because two cells can move a delegate that neither moves alone.
 
-use std::collections::BTreeMap;
+use std::collections::{BTreeMap, BTreeSet};
 
 use caucus::{
-    Basis, Cell, GroupId, Line, People, Ranking, Results, Scale, Score, SheetRules, Standing,
-    Totals, TotalsError, Unit, UnitKind, Worksheet, unit_sdes,
+    Basis, Cell, FindingCode, GroupId, Line, People, Ranking, Results, Scale, Score, SheetRules,
+    Standing, Totals, TotalsError, Unit, UnitKind, Worksheet, unit_sdes,
 };
 
-use super::published::PublishedSheets;
+use super::{DifferingUnit, PublishedSheets};
 
 #[derive(Debug)]
 pub struct UnitImpact {
@@ -143,7 +143,8 @@ fn totals<'s>(
     let PublishedSheets { rules, roster, .. } = published;
     let mut totals = Totals::of(Basis::Reported, rules, roster, sheets)?;
     for (id, pool) in &mut totals.pools {
-        let withheld = published.withheld_attendance.get(id).copied().unwrap_or(0);
+        let withheld = published.withheld_attendance.get(id.as_str());
+        let withheld = withheld.copied().unwrap_or(0);
         pool.attendees = People::new(pool.attendees.get().saturating_add(withheld))
             .ok_or(TotalsError::TooLarge)?;
     }
@@ -152,25 +153,68 @@ fn totals<'s>(
     Ok((totals, results.for_readers(roster)))
 }
 
-/// The ranking in the sum of these sheets. `None` for several contests.
-pub(super) fn ranking(
-    published: &PublishedSheets,
-    sheets: &[(&Unit, &Worksheet)],
-) -> Result<Option<Ranking>, TotalsError> {
-    let PublishedSheets { rules, roster, .. } = published;
-    let (sums, results) = totals(published, sheets.iter().copied())?;
-    let impossible_sheets = sheets.iter().filter(|(unit, sheet)| {
-        let findings = || caucus::findings(unit, rules, sheet).into_iter();
-        published.under_review.contains(&unit.id) && findings().any(|it| it.code.is_impossible())
-    });
-    let sdes = |unit, sheet| unit_sdes(unit, sheet, &sums, roster, rules);
-    let doubtful_sheets = impossible_sheets.map(|&(unit, sheet)| (unit, sdes(unit, sheet), sheet));
-    let doubtful_sheets: Vec<_> = doubtful_sheets.collect();
-    let doubtful_sheets = doubtful_sheets
-        .iter()
-        .map(|(unit, sdes, it)| (*unit, sdes, *it));
-    let withdrawn = &published.withdrawn;
-    let rank =
-        |contest| Ranking::of_contest((contest, roster), &results, withdrawn, doubtful_sheets);
-    Ok(rules.only_contest().map(AsRef::as_ref).map(rank))
+impl PublishedSheets {
+    /// The ranking if the campaign's figures counted in these units. Without any it is that of the node's result. `None`
+    /// for several contests.
+    pub fn ranking(&self, claims: &[DifferingUnit<'_>]) -> Result<Option<Ranking>, TotalsError> {
+        let Self { rules, roster, .. } = self;
+        let Some(terms) = self.terms() else {
+            return Ok(None);
+        };
+        let claims: BTreeMap<_, _> = claims.iter().map(|it| (&it.unit.id, it)).collect();
+        let sheets = self.unit_sheets().map(|(unit, sheet)| {
+            let claimed_sheet = claims.get(&unit.id).map(|it| &it.effect.resulting_sheet);
+            (unit, claimed_sheet.unwrap_or(sheet))
+        });
+        let sheets: Vec<_> = sheets.collect();
+        let (sums, results) = totals(self, sheets.iter().copied())?;
+        let doubtful = sheets.into_iter().filter(|(unit, _)| {
+            let claim = claims.get(&unit.id);
+            claim.map_or_else(|| self.is_in_doubt(unit), |it| it.is_in_doubt)
+        });
+        let worth = |unit, sheet| unit_sdes(unit, sheet, &sums, roster, rules);
+        let doubtful = doubtful.map(|(unit, sheet)| (unit, worth(unit, sheet), sheet));
+        let doubtful: Vec<_> = doubtful.collect();
+        let doubtful = doubtful.iter().map(|(unit, worth, it)| (*unit, worth, *it));
+        let contest = (rules.first_contest(), roster);
+        let ranking = Ranking::of_contest(contest, &results, &terms.decisions, doubtful);
+        let omits_reports = roster.real_units().any(|it| self.withheld.contains(&it.id));
+        Ok(Some(ranking.omitting_reports(omits_reports)))
+    }
+
+    /// Whether the sheet with a campaign's cells must not decide an outcome. A few cells of the campaign need not add up
+    /// with the chair's others, so only a whole sheet is checked like a report.
+    pub(super) fn is_claim_in_doubt(
+        &self,
+        unit: &Unit,
+        [current, claimed]: [&Worksheet; 2],
+        stated_cells: &BTreeMap<Cell, u64>,
+    ) -> bool {
+        if self.is_in_doubt(unit) {
+            return !self.contradictions(unit, claimed).is_empty();
+        }
+        let mut cells = claimed.cells().to_vec();
+        let is_whole = cells.iter().all(|(it, _)| stated_cells.contains_key(it));
+        cells.retain(|(it, _)| it.group.is_none() || stated_cells.contains_key(it));
+        let contradictions = self.contradictions(unit, &Worksheet::new(cells, Vec::new()));
+        // The current sheet is not in doubt, so reviewers have accepted its contradictions.
+        let accepted = self.contradictions(unit, current);
+        let above_roster = [FindingCode::MoreVotesThanVoters, FindingCode::OverAwarded];
+        let mut new_contradictions = contradictions.difference(&accepted);
+        new_contradictions.any(|code| is_whole || above_roster.contains(code))
+    }
+
+    fn is_in_doubt(&self, unit: &Unit) -> bool {
+        self.terms()
+            .is_some_and(|it| it.doubtful_units.contains(unit.id.as_str()))
+    }
+
+    fn contradictions(&self, unit: &Unit, sheet: &Worksheet) -> BTreeSet<FindingCode> {
+        let contest = self.rules.first_contest();
+        let findings = caucus::findings(unit, &self.rules, sheet).into_iter();
+        let codes = findings.map(|it| it.code).filter(|it| it.is_impossible());
+        let has_too_many = contest.has_more_ballots_than_voters(unit, sheet);
+        let above_roster = has_too_many.then_some(FindingCode::MoreVotesThanVoters);
+        codes.chain(above_roster).collect()
+    }
 }

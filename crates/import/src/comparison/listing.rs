@@ -72,6 +72,9 @@ struct ContestJson<'a> {
 struct LeadJson {
     leaders: Vec<String>,
     margin: String,
+    /// The precincts whose figures cannot be right and decide who leads. With any, no leader may be named.
+    #[serde(skip_serializing_if = "Vec::is_empty")]
+    being_checked: Vec<String>,
 }
 
 #[derive(Serialize)]
@@ -223,7 +226,9 @@ impl<'a> ContestListing<'a> {
         let comparison = self.comparison;
         let [lead, claimed_lead] = comparison.rankings.each_ref().map(|ranking| {
             let (top_lines, margin) = ranking.as_ref().map_or_default(Ranking::first_place);
+            let doubtful_units = ranking.iter().flat_map(Ranking::doubtful_units);
             LeadJson {
+                being_checked: doubtful_units.map(|it| it.id.to_string()).collect(),
                 leaders: top_lines.iter().map(|it| it.group.to_string()).collect(),
                 margin: self.amount_text(&margin),
             }
@@ -335,9 +340,9 @@ impl<'a> ContestListing<'a> {
         let different = figures_text(differing_cells, differing_units.len());
         let top_remark = (self.listed_units.len() < differing_units.len())
             .then(|| format!("; --top lists {}", self.listed_units.len()));
-        let rankings = comparison.rankings.each_ref();
-        let [published, claimed] =
-            rankings.map(|it| it.as_ref().map_or_default(Ranking::headline_text));
+        let published = self.published.terms().map_or("", |it| &it.headline);
+        let [_, claimed] = &comparison.rankings;
+        let claimed = claimed.as_ref().map_or_default(Ranking::headline_text);
         lines.extend([
             format!("Different: {different}{}.", top_remark.unwrap_or_default()),
             format!("Published: {published}"),

@@ -3,10 +3,10 @@
 use std::collections::{BTreeMap, BTreeSet};
 
 use caucus::{
-    Cell, ColumnId, ContestRules, ElectionRules, GroupId, Pool, PoolId, Roster, Standing, Unit,
-    UnitId, UnitKind, Worksheet,
+    Cell, ColumnId, ContestId, ContestRules, ElectionRules, GroupId, Part, PartyDecisions, Roster,
+    Ruling, Unit, UnitId, UnitKind, Worksheet,
 };
-use proto::v1::{GroupResult, UnitResult};
+use proto::v1::{self, GroupResult, ResultsSnapshot, UnitResult};
 
 /// What a campaign's figures are compared with.
 #[derive(Debug)]
@@ -19,38 +19,50 @@ pub struct PublishedSheets {
     /// The units that have reported and are not published.
     pub withheld: BTreeSet<UnitId>,
     /// The people at the withheld sites of each pool. They lower the worth of its published sites.
-    pub(super) withheld_attendance: BTreeMap<PoolId, u64>,
-    pub(super) under_review: BTreeSet<UnitId>,
-    pub(super) withdrawn: Vec<GroupId>,
+    pub(super) withheld_attendance: BTreeMap<String, u64>,
+    terms: BTreeMap<Option<ContestId>, Terms>,
+}
+
+/// What a node says about one contest besides its sheets.
+#[derive(Debug, Clone)]
+pub(super) struct Terms {
+    pub(super) headline: String,
+    pub(super) doubtful_units: BTreeSet<String>,
+    pub(super) decisions: PartyDecisions,
 }
 
 impl PublishedSheets {
-    /// Reads the rows of a node's results. `added_units` has the units that the roster lacks. The error says what does not fit.
+    /// Reads a node's results of all contests. `added_units` has the units that the roster lacks. The error says what
+    /// is missing or does not fit.
     pub fn of(
         rules: &ElectionRules,
         roster: &Roster,
         added_units: Vec<Unit>,
-        rows: &[UnitResult],
+        results: &ResultsSnapshot,
     ) -> Result<Self, String> {
+        let terms = rules.contests_in_order().map(|it| Terms::of(it, results));
+        let terms = terms.collect::<Result<_, _>>()?;
         let units = roster.units().cloned().chain(added_units);
         let mut units: BTreeMap<String, Unit> =
             units.map(|unit| (unit.id.to_string(), unit)).collect();
         let mut sheets = BTreeMap::new();
         let mut withheld = BTreeSet::new();
-        let mut under_review = BTreeSet::new();
-        for row in rows {
+        let mut withheld_attendance = results.pool_attendees.clone();
+        for row in &results.units {
             let mismatch = || format!("the results of `{}` do not fit the election", row.unit);
             let unit = units.get_mut(&row.unit).ok_or_else(mismatch)?;
             if !row.released {
                 withheld.insert(unit.id.clone());
                 continue;
             }
-            if row.standing == Standing::UnderReview.as_str() {
-                under_review.insert(unit.id.clone());
+            if let UnitKind::Satellite { pool } = &unit.kind
+                && let Some(people) = withheld_attendance.get_mut(pool.as_str())
+            {
+                *people = people.saturating_sub(row.attendees);
             }
-            // A merge raises the number of delegates.
-            if let (UnitKind::Precinct { size, .. }, 1..) = (&mut unit.kind, row.elects) {
-                *size = Some(row.elects);
+            // A merge raises the number of delegates or voters.
+            if let UnitKind::Precinct { size, .. } = &mut unit.kind {
+                *size = rules.award().map_or(row.voters, |_| Some(row.elects));
             }
             let groups = row.groups.iter().rev().map(|it| (it.group.as_str(), it));
             let groups: BTreeMap<&str, &GroupResult> = groups.collect();
@@ -60,33 +72,14 @@ impl PublishedSheets {
             let cells = cells.ok_or_else(mismatch)?;
             sheets.insert(unit.id.clone(), Worksheet::new(cells, Vec::new()));
         }
-        let withheld_attendance = rules.pools().iter().filter_map(|pool| {
-            let kind = UnitKind::Satellite {
-                pool: pool.id.clone(),
-            };
-            let is_site =
-                |row: &&UnitResult| units.get(&row.unit).is_some_and(|it| it.kind == kind);
-            let sites = rows.iter().filter(is_site);
-            let total = sites.clone().find_map(|site| pool_attendance(pool, site))?;
-            let remaining = sites.fold(total, |rest, site| rest.saturating_sub(site.attendees));
-            Some((pool.id.clone(), remaining))
-        });
         Ok(Self {
-            withheld_attendance: withheld_attendance.collect(),
             rules: rules.clone(),
             roster: Roster::new(roster.sections().cloned(), units.into_values())?,
             sheets,
             withheld,
-            under_review,
-            withdrawn: Vec::new(),
+            withheld_attendance,
+            terms,
         })
-    }
-
-    /// Marks the candidates who have withdrawn, by their ids in the results.
-    #[must_use]
-    pub fn with_withdrawn(mut self, ids: &[String]) -> Self {
-        self.withdrawn = ids.iter().flat_map(|id| GroupId::parse(id)).collect();
-        self
     }
 
     #[must_use]
@@ -96,8 +89,6 @@ impl PublishedSheets {
         let sheets =
             sheets.filter_map(|(id, sheet)| Some((id.clone(), sheet.of_contest(contest)?)));
         let withheld = self.withheld.iter().filter(|id| roster.unit(id).is_some());
-        let withdrawn = self.withdrawn.iter();
-        let withdrawn = withdrawn.filter_map(|id| contest.group_in_contest(id));
         let heading = contest.contest_heading();
         let contest_rules = heading.and_then(|it| self.rules.with_only_contest(it.id));
         Self {
@@ -105,10 +96,15 @@ impl PublishedSheets {
             sheets: sheets.collect(),
             withheld: withheld.cloned().collect(),
             withheld_attendance: self.withheld_attendance.clone(),
-            under_review: self.under_review.clone(),
-            withdrawn: withdrawn.collect(),
+            terms: self.terms.clone(),
             roster,
         }
+    }
+
+    /// `None` for several contests.
+    pub(super) fn terms(&self) -> Option<&Terms> {
+        let heading = self.rules.contest_heading();
+        self.terms.get(&heading.map(|it| it.id))
     }
 
     pub(super) fn unit_sheets(&self) -> impl Iterator<Item = (&Unit, &Worksheet)> {
@@ -117,15 +113,42 @@ impl PublishedSheets {
     }
 }
 
-/// The attendance of a whole pool, from the published worth of one site's delegates. It reverses [`caucus::Score::satellite`].
-fn pool_attendance(pool: &Pool, site: &UnitResult) -> Option<u64> {
-    let row = site.groups.iter().find(|row| row.delegates > 0)?;
-    let (numerator, denominator) = row.sde_exact.split_once('/')?;
-    let factors = [pool.worth.get(), site.attendees, row.delegates];
-    let product = factors
-        .into_iter()
-        .try_fold(denominator.parse().ok()?, u64::checked_mul)?;
-    product.checked_div(site.elects.checked_mul(numerator.parse().ok()?)?)
+impl Terms {
+    /// The id and the terms of a contest.
+    fn of(
+        contest: &ContestRules,
+        results: &ResultsSnapshot,
+    ) -> Result<(Option<ContestId>, Self), &'static str> {
+        let id = contest.contest_heading().map(|it| it.id);
+        let name = id.as_ref().map_or("", ContestId::as_str);
+        let terms = results.terms.iter().find(|it| it.contest == name).ok_or(
+            "they do not say which figures are in doubt; a node says that once it is upgraded to release 2.0",
+        )?;
+        let ranking = terms.ranking.as_ref().ok_or("they are under embargo")?;
+        let rulings: Option<_> = terms.rulings.iter().map(parse_ruling).collect();
+        let withdrawn = results.withdrawn.iter().flat_map(|it| GroupId::parse(it));
+        let withdrawn = withdrawn.filter_map(|it| contest.group_in_contest(&it));
+        let terms = Self {
+            headline: ranking.headline.clone(),
+            doubtful_units: terms.doubtful_units.iter().cloned().collect(),
+            decisions: PartyDecisions {
+                withdrawn: withdrawn.collect(),
+                rulings: rulings.ok_or("they have a ruling that cannot be read")?,
+            },
+        };
+        Ok((id, terms))
+    }
+}
+
+fn parse_ruling(ruling: &v1::Ruling) -> Option<Ruling> {
+    let among = ruling.among.iter().map(|id| GroupId::parse(id).ok());
+    let shares = ruling.shares.iter();
+    let shares = shares.map(|(id, count)| Some((GroupId::parse(id).ok()?, *count)));
+    Some(Ruling {
+        part: Part::parse(&ruling.part)?,
+        among: among.collect::<Option<_>>()?,
+        shares: shares.collect::<Option<_>>()?,
+    })
 }
 
 /// The form of Iowa 2020 has fields of its own; every other form has its numbers by column.

@@ -32,8 +32,9 @@ const MARK_HEADINGS: &str = "vote for, vote for up to, vote for number, number t
 const THRESHOLD_HEADINGS: &str = "needs, threshold, majority, majority needed, majority required, required majority, vote required, \
                      needed to pass, required to pass, to pass, passing threshold, passage threshold";
 
-const DELEGATE_HEADINGS: [&str; 4] = [
+const DELEGATE_HEADINGS: [&str; 5] = [
     "delegates, national delegates",
+    "delegate rule",
     "delegate threshold",
     "winner takes all, winner take all",
     "delegate rounding",
@@ -51,7 +52,7 @@ pub struct ContestColumns {
     winning: [Option<usize>; 3],
     /// Whether the threshold's heading does not say what it is needed for.
     pub(super) has_unqualified_threshold: bool,
-    delegates: [Option<usize>; 4],
+    delegates: [Option<usize>; 5],
     blank_ballots: Option<usize>,
     candidate: CandidateColumns,
 }

@@ -12,6 +12,7 @@ const CONDITION_WORDS: &str = "if unless";
 pub struct DelegateSettings {
     /// The delegates, as `40`, `25 at large, 3 in each district` or `none`.
     pub allocation: Option<String>,
+    pub rule_name: Option<RuleName>,
     /// The share that a candidate needs for any delegate.
     pub threshold: Option<Threshold>,
     pub takes_all_threshold: Option<Threshold>,
@@ -19,14 +20,53 @@ pub struct DelegateSettings {
     pub rounding: Option<DelegateRounding>,
 }
 
+/// Whose rule divides the delegates.
+#[derive(Debug, Clone, Copy, PartialEq, Eq)]
+pub enum RuleName {
+    /// [`DelegateRule::democratic`].
+    Democratic,
+    /// The other settings give the rule.
+    Other,
+}
+
+impl RuleName {
+    /// The error has the words that are understood.
+    pub fn parse(text: &str) -> Result<Self, String> {
+        match words_without(text, "the party partys rule rules")
+            .concat()
+            .as_str()
+        {
+            "democratic" | "democrats" => Ok(Self::Democratic),
+            "other" | "another" | "none" => Ok(Self::Other),
+            _ => Err(format!(
+                "Tally has no rule `{text}`; write `democratic`, or `other` and then its threshold and rounding"
+            )),
+        }
+    }
+
+    /// The same parts under this rule. Another rule keeps what its settings can change.
+    fn apply_to(self, mut rule: DelegateRule) -> DelegateRule {
+        let democratic = DelegateRule::democratic();
+        rule.lowers_threshold = self == Self::Democratic;
+        rule.passes_on_withdrawn = self == Self::Democratic;
+        if self == Self::Democratic {
+            rule.threshold = democratic.threshold;
+            rule.takes_all_share = democratic.takes_all_share;
+            rule.rounding = democratic.rounding;
+        }
+        rule
+    }
+}
+
 impl DelegateSettings {
     /// Reads the cells of one row, which may be empty.
-    pub fn from_cells(cells: [&str; 4]) -> Result<Self, String> {
-        let [allocation, threshold, takes_all, rounding] =
+    pub fn from_cells(cells: [&str; 5]) -> Result<Self, String> {
+        let [allocation, rule_name, threshold, takes_all, rounding] =
             cells.map(|it| Some(it).filter(|it| !it.is_empty()));
         let others = Self {
             allocation: allocation
                 .map(|it| text::without_exponent(it).unwrap_or_else(|| it.to_owned())),
+            rule_name: rule_name.map(RuleName::parse).transpose()?,
             threshold: threshold.map(Self::parse_share).transpose()?,
             takes_all_threshold: None,
             rounding: rounding.map(Self::parse_rounding).transpose()?,
@@ -80,7 +120,8 @@ impl DelegateSettings {
             Ok(share) if share.is_of_votes() => Ok(share),
             _ if has_listed_word(&words(text), CONDITION_WORDS) => Err(format!(
                 "`{text}` has a condition, and Tally cannot apply one; without it the delegates may be wrong, \
-                 so read \"What Tally cannot apply\" in the manual's page on delegates"
+                 so read \"What Tally cannot apply\" in the manual's page on delegates; for the Democratic Party's lower \
+                 threshold, give --delegate-rule democratic"
             )),
             Ok(_) | Err(_) => Err(format!(
                 "`{text}` is not a share of the votes; write `15%`, `more than 12.5%`, `1/3`, `majority` or `none`"
@@ -100,6 +141,7 @@ impl DelegateSettings {
     pub fn or(self, other: Self) -> Self {
         Self {
             allocation: self.allocation.or(other.allocation),
+            rule_name: self.rule_name.or(other.rule_name),
             threshold: self.threshold.or(other.threshold),
             takes_all_threshold: self.takes_all_threshold.or(other.takes_all_threshold),
             rounding: self.rounding.or(other.rounding),
@@ -147,6 +189,10 @@ impl DelegateSettings {
                 return Err("a rule for delegates lacks their number; give --delegates, or a column `delegates`".to_owned());
             }
         };
+        if let Some(name) = self.rule_name {
+            rule = name.apply_to(rule);
+        }
+        let was_democratic = rule.is_democratic();
         let share = |new: Option<Threshold>, old| new.map_or(old, Threshold::required_share);
         rule.threshold = share(self.threshold, rule.threshold);
         rule.takes_all_share = share(self.takes_all_threshold, rule.takes_all_share);
@@ -154,6 +200,12 @@ impl DelegateSettings {
         let old_rounding = Some(rule.rounding)
             .filter(|it| it.is_proportional() || self.takes_all_threshold.is_none());
         rule.rounding = self.rounding.or(old_rounding).unwrap_or_default();
+        if was_democratic && !rule.is_democratic() {
+            return Err("the Democratic Party's rule needs at least 15%, gives the rest to the largest fractions, and \
+                        lets no winner take all; leave out the option or column that says otherwise, or write \
+                        `other` as the delegate rule"
+                .to_owned());
+        }
         if rule.rounding == DelegateRounding::MostVotesByPart
             && rule.districts.iter().all(|(id, _)| id.is_statewide())
         {

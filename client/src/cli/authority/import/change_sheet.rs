@@ -34,7 +34,7 @@ impl ImportOptions {
         let ballot = self.ballot.apply_to(ballot);
         let dialogue = self.dialogue(output);
         let keeps_contests = old_rules.has_contests() && !self.has_candidate_flags();
-        let (rules, settings) = if self.contests.is_some() || keeps_contests {
+        let (rules, mut settings) = if self.contests.is_some() || keeps_contests {
             self.rules_for_contests(template, old_rules, &ballot, dialogue)?
         } else {
             self.rules_for_single_contest(template, old_rules, &ballot, dialogue)?
@@ -43,6 +43,8 @@ impl ImportOptions {
             return Err(list_required("the precincts have different sheets"));
         }
         let rules = self.partial.apply_or_inherit(rules, old_rules)?;
+        self.delegates
+            .read_parts_file(&rules, roster, &mut settings)?;
         let mut rules = delegates::apply(rules, roster, &settings, Some(old_rules))?;
         if let Some(telephone) = self.telephone.as_ref().or_else(|| old_rules.telephone()) {
             rules = rules.with_telephone(telephone.clone());

@@ -1,11 +1,14 @@
 //! The options and the questions about the national delegates of a plain vote.
 
+use std::path::Path;
+
 use caucus::{
     ContestRules, DelegateRounding, DelegateRule, DistrictId, ElectionRules, Method, Roster,
     SheetRules, Unit, count_with_noun,
 };
 use clap::Args;
-use import::election::{DelegateSettings, ParsedPrecincts, Threshold};
+use import::delegate_file;
+use import::election::{DelegateSettings, ParsedPrecincts, RuleName, Threshold};
 use import::table::describe_lines;
 
 use crate::cli::shared::contests::{delegate_plan, district_sizes, headings};
@@ -14,9 +17,13 @@ use crate::cli::shared::{CliError, CliResult, Output, warn};
 
 #[derive(Debug, Clone, Default, PartialEq, Eq, Args)]
 pub(super) struct DelegateOptions {
-    /// With one contest: its national delegates, as `40` or as parts such as `25 at large, 3 in each district`.
-    #[arg(long, value_name = "PARTS", conflicts_with = "contests")]
+    /// With one contest: its national delegates, as `40`, as parts such as `25 at large, 3 in each district`, or as a
+    /// table with a row for each part.
+    #[arg(long, value_name = "PARTS|FILE", conflicts_with = "contests")]
     delegates: Option<String>,
+    /// The rule that divides them: `democratic`, or `other`, which the next three options give [default: other].
+    #[arg(long, value_name = "NAME", value_parser = RuleName::parse, conflicts_with = "contests")]
+    delegate_rule: Option<RuleName>,
     /// The share of the votes that a candidate needs for any delegate, such as `15%` or `more than 10%` [default: none].
     #[arg(long, value_name = "SHARE", value_parser = DelegateSettings::parse_share, conflicts_with = "contests")]
     delegate_threshold: Option<Threshold>,
@@ -33,10 +40,29 @@ impl DelegateOptions {
         let takes_all = self.winner_takes_all.clone().unwrap_or_default();
         takes_all.or(DelegateSettings {
             allocation: self.delegates.clone(),
+            rule_name: self.delegate_rule,
             threshold: self.delegate_threshold,
             takes_all_threshold: None,
             rounding: self.delegate_rounding,
         })
+    }
+
+    pub(super) fn parts_file(&self) -> Option<&Path> {
+        delegate_file::path_in(self.delegates.as_deref()?)
+    }
+
+    /// If `--delegates` names a table, replaces its name in the `settings` of the only contest with its parts.
+    pub(super) fn read_parts_file(
+        &self,
+        rules: &ElectionRules,
+        roster: &Roster,
+        settings: &mut [DelegateSettings],
+    ) -> CliResult<()> {
+        if let (Some(file), [settings]) = (self.parts_file(), settings) {
+            let districts = Vec::from_iter(roster.districts_of(rules, rules.first_contest()));
+            settings.allocation = Some(delegate_file::read(file, &districts, warn)?);
+        }
+        Ok(())
     }
 }
 
@@ -204,7 +230,8 @@ pub(super) fn ask(
         } else {
             ""
         };
-        let mut answers = [allocation, "none", "never", "largest-fraction"].map(str::to_owned);
+        let mut answers =
+            [allocation, "other", "none", "never", "largest-fraction"].map(str::to_owned);
         if !ask_missing(&name, settings, &districts, &mut answers, dialogue)? {
             continue;
         }
@@ -228,7 +255,7 @@ fn ask_missing(
     name: &str,
     settings: &mut DelegateSettings,
     districts: &[&DistrictId],
-    answers: &mut [String; 4],
+    answers: &mut [String; 5],
     dialogue: Dialogue,
 ) -> CliResult<bool> {
     let before = settings.clone();
@@ -237,15 +264,18 @@ fn ask_missing(
             let cells = std::array::from_fn(|it| if it == index { input.trim() } else { "" });
             Ok::<_, String>(settings.clone().or(DelegateSettings::from_cells(cells)?))
         };
-        let is_answered = [
-            settings.allocation.is_some(),
+        let has_clauses = [
             settings.threshold.is_some(),
             settings.takes_all_threshold.is_some(),
             settings.rounding.is_some(),
         ];
+        let has_rule = settings.rule_name.is_some() || has_clauses.contains(&true);
+        let is_democratic = settings.rule_name == Some(RuleName::Democratic);
+        let is_answered = [settings.allocation.is_some(), has_rule].into_iter();
+        let mut is_answered = is_answered.chain(has_clauses.map(|it| it || is_democratic));
         let has_no_delegates =
             index > 0 && !matches!(settings.apply_to_rule(None, districts), Ok(Some(_)));
-        if has_no_delegates || is_answered.get(index) == Some(&true) {
+        if has_no_delegates || is_answered.nth(index) == Some(true) {
             continue;
         }
         let question = format!("{name}{prompt}");
@@ -259,8 +289,9 @@ fn ask_missing(
 }
 
 /// In the order of [`DelegateSettings::from_cells`].
-const PROMPTS: [&str; 4] = [
+const PROMPTS: [&str; 5] = [
     "How many national delegates does this vote award? (40, or parts: 25 at large, 3 in each district)",
+    "Which rule divides them: the Democratic Party's, or another that you give next? (democratic, other)",
     "The share of the votes that a candidate needs for any delegate (15%, more than 12.5%, none)",
     "What takes all delegates? (majority, 60%, most votes, most votes in each district, never)",
     "How shares become whole delegates (largest-fraction, up-from-top)",
