@@ -7,9 +7,10 @@ import { isPrintedCode } from "./code.js";
 import { Edit, readEdits } from "./edits.js";
 import { Figures, readCells, readFigures } from "./figures.js";
 import { readUnit } from "./files.js";
-import { Lines, dash, fields, hashText, number, oneOf, positive, token } from "./lines.js";
+import { Lines, columnId, dash, fields, hashText, number, oneOf, positive, token } from "./lines.js";
 import { MANIFEST, Malformed, NOTE, SignedNote, countLines, isName, parseKey, parseNote } from "./note.js";
 import { Manifest, ROLES, readManifest } from "./manifest.js";
+import { elected } from "./rules.js";
 
 export interface Leaf {
   type: string;
@@ -25,7 +26,11 @@ export interface Leaf {
   figures: Figures | null;
   /** Empty unless the leaf is an amendment. */
   edits: Edit[];
+  ruling?: Ruling;
 }
+
+/** The party's answer to what the count leaves open in a part. `among` are the tied lines, or one line for several people. */
+export interface Ruling { contest: string | null; part: string; among: string[]; shares: Map<string, bigint> }
 
 /** The required signers: a number of people with a role, the unit's chair, an operator or the secretary, or none. */
 export type SignerRule =
@@ -234,8 +239,20 @@ const amend = act("authority", 1, (lines, leaf) => {
   leaf.edits = readEdits(lines);
 });
 
+const ruling = act("authority", 1, (lines, leaf) => {
+  const contest = lines.optional("contest", columnId);
+  const part = lines.value("part", (text) => (/^(seats|at-large|leaders|district [\w.-]{1,32})$/.test(text) ? text : null));
+  const among = lines.list("among", token, String, 64);
+  const shares = lines.list("give", (text): [string, bigint] | null => {
+    const [group = "", count = ""] = fields(text, 2) ?? [];
+    return token(group) === null || elected(count) === null ? null : [group, BigInt(count)];
+  }, ([group]) => group, 64);
+  if (shares.length === 0) throw lines.fault("expected `give …`");
+  leaf.ruling = { contest, part, among, shares: new Map(shares) };
+});
+
 const ACTS: Record<string, Reader | undefined> = Object.assign(Object.create(null), {
-  submission, attest, review, dispute, answer, close, activate, enrol, revoke, roster, amend, vouchers, correction,
+  submission, attest, review, dispute, answer, close, activate, enrol, revoke, roster, amend, vouchers, correction, ruling,
   void: voided, recanvass: countAgain, recount: countAgain, publish: gate, hold: gate,
 });
 

@@ -159,8 +159,10 @@ function readDelegates(lines: Lines): void {
   districtsOf(lines, "delegates district");
   lines.value("delegates at-large", number);
   lines.optional("delegates leaders", elected);
-  lines.optional("delegates qualify", bound);
+  const threshold = lines.optional("delegates qualify", bound);
   lines.optional("delegates all", bound);
+  if (threshold !== null) lines.flag("delegates otherwise half-of-leader");
+  lines.flag("delegates withdrawn passed-on");
   lines.value("delegates rounding", oneOf("largest-fraction", "up-from-top", "most-votes", "most-votes-by-part"));
 }
 
@@ -295,7 +297,7 @@ function readAward(lines: Lines, { room, columns, result }: Form): Award {
   };
 }
 
-const elected = (text: string): bigint | null => {
+export const elected = (text: string): bigint | null => {
   const delegates = number(text);
   return delegates !== null && delegates >= 1n && delegates <= MAX_DELEGATES ? delegates : null;
 };

@@ -8,12 +8,15 @@ import { basename, join } from "node:path";
 import { test } from "node:test";
 import { fileURLToPath } from "node:url";
 import { fromUtf8, parseFingerprint, utf8 } from "../dist/index.js";
+import { parseEntry } from "../dist/leaf.js";
+import { Malformed } from "../dist/note.js";
 import { entriesPath, openArchive } from "../dist/recount/archive.js";
 import { Course } from "../dist/recount/course.js";
 import { Differences } from "../dist/recount/differences.js";
-import { recount } from "../dist/recount/index.js";
+import { compare, recount } from "../dist/recount/index.js";
 import { Night } from "../dist/recount/night.js";
 import { Precincts } from "../dist/recount/precincts.js";
+import { readPublished } from "../dist/recount/published.js";
 import { Records } from "../dist/recount/records.js";
 
 /** @typedef {Record<string, any>} Json */
@@ -148,6 +151,128 @@ test("recount leaves the test line out of the total, and names a total that incl
   check(run("contests", [governor, levy]), 0, "Jo Park: 60", "✓ The sums equal");
   area(governor, "").results.reported[0].votes += 500;
   check(run("contests", [governor, levy]), 10, "the total, Jo Park, `votes`: the file has 560, the recount has 60");
+});
+
+test("recount confirms a file without the test line, and refuses one that still counts it", () => {
+  const [governor] = contests("certified");
+  governor.units = governor.units.filter((one) => one.unit !== "canary");
+  governor.areas = governor.areas.filter((one) => one.place !== "canary");
+  check(run("contests", [governor]), 10, "the total, `units`: the file has 4, the log has 3");
+  Object.assign(area(governor, ""), { units: 3, reported: 3, percent_reporting: 100 });
+  check(run("contests", [governor]), 0, "Jo Park: 60");
+  governor.units.push(unit(contests("certified")[0], "canary"));
+  check(run("contests", [governor]), 10, "precinct canary: the file has it, the log does not");
+});
+
+/** @type {(file: Json, delegates: Record<string, number>) => Json} The keys are a part and a group. Others get 0. */
+const withDelegates = (file, delegates) => {
+  const reported = file.national.reported.map((row) => ({
+    ...row,
+    delegates: delegates[`${row.part} ${row.group}`] ?? 0,
+  }));
+  const open = reported.reduce((rest, row) => rest - row.delegates, 10);
+  return { ...file, national: { ...file.national, reported }, national_open: open };
+};
+
+const tied = () => json("delegates/tied/caucus-desk-president-9.json");
+
+test("recount confirms the delegates that stand beside a sheet in doubt, and none in an earlier release", ({
+  mock,
+}) => {
+  // The Mill's sheet has 30 and 30. If only Park's are right, at large is 50 to 70, and if only Ruiz's, 20 to 100.
+  mock.method(Precincts.prototype, "errorsIn", (one) => (one.id === "mill" ? ["E_must"] : []));
+  mock.method(Precincts.prototype, "standing", () => "received");
+  const standing = { "1 park": 1, "1 ruiz": 2, "at-large park": 1, "at-large ruiz": 2 };
+  const file = { ...withDelegates(tied(), standing), national_being_checked: { 2: 3, "at-large": 1 } };
+  file.outcome.not_final = ["in_doubt"];
+  check(run("delegates", [file]), 0, "Ana Ruiz 4, Jo Park 2, 4 being checked.");
+  const checking = (parts) => run("delegates", [{ ...file, national_being_checked: parts }]);
+  check(checking({ 2: 3 }), 10, "being checked, `at-large`: the file has nothing, the recount has 1");
+  check(checking({ ...file.national_being_checked, 1: 1 }), 10, "being checked, `1`: the file has 1");
+  const outcome = { ...file.outcome, not_final: ["party_decides"] };
+  check(run("delegates", [{ ...file, outcome }]), 10, "`not_final`");
+
+  check(run("delegates", [withDelegates(tied(), {})]), 0);
+  check(run("delegates", [withDelegates(tied(), { "1 ruiz": 2 })]), 10, "1 ruiz, `delegates`: the file has 2");
+  check(run("delegates", [tied()]), 10, "national delegates, reported");
+  mock.method(Night.prototype, "hasLevel", () => true);
+  check(run("delegates", [withDelegates(tied(), {})]), 10, "1 ruiz, `delegates`: the file has 0");
+});
+
+const RULING = "contest president\npart district 2\namong park\namong ruiz\ngive park 1\n";
+
+/** @type {(lines: string) => { archive: object, entry: Uint8Array }} A ruling with the signatures of the certification. */
+function rulingIn(lines) {
+  const archive = openArchive(folder("delegates"), parseFingerprint(fingerprint("delegates")));
+  const text = fromUtf8(archive.entries[7]).replace("/close/", "/ruling/");
+  return { archive, entry: utf8(text.replace(/^reason .*/m, `${lines}reason a coin was tossed`)) };
+}
+
+/** @type {(lines: string, file: Json, index?: number) => { exit: number, text: string }} */
+function runWithRuling(lines, file, index = 9) {
+  const { archive, entry } = rulingIn(lines);
+  const records = new Records(archive);
+  records.all[index] = { ...records.all[index], ...parseEntry(entry).leaf };
+  const bytes = utf8(JSON.stringify({ ...file, log: { size: 10 } }));
+  const { exit, lines: said } = compare(records, [readPublished("results.json", bytes)]);
+  return { exit, text: said.join("\n") };
+}
+
+test("recount gives a tied delegate by a ruling, and calls the certified outcome final", ({ mock }) => {
+  const given = { "1 park": 1, "1 ruiz": 2, "2 park": 2, "2 ruiz": 1, "at-large park": 1, "at-large ruiz": 3 };
+  const file = withDelegates(tied(), given);
+  file.outcome.is_final = true;
+  check(runWithRuling(RULING, file), 0, "Ana Ruiz 6, Jo Park 4.", "✓ The sums equal");
+  check(runWithRuling(RULING, tied()), 10, "2 park, `delegates`: the file has 1, the recount has 2", "`is_final`");
+  check(runWithRuling(RULING, { ...file, result_status: "corrected" }), 10, "`result_status`");
+  const open = tied();
+  open.outcome.not_final = ["party_decides"];
+  check(runWithRuling(RULING.replace("district 2", "district 1"), open), 0, "1 open");
+
+  // A reader who lacks the Hall gets no ruling, although the Mill has the same tie.
+  mock.method(Night.prototype, "isPublished", ({ id }) => id === "mill");
+  const add = mock.method(Differences.prototype, "add").mock;
+  runWithRuling(RULING, file);
+  const found = add.calls.map((call) => call.arguments.join(": "));
+  assert.ok(found.includes("national delegates, reported, 2 park, `delegates`: the file has 2, the recount has 1"));
+});
+
+test("recount refuses a log with a ruling that the nodes must refuse", () => {
+  const refused = { exit: 10, why: /is a ruling that the nodes must refuse/ };
+  for (const [from, to] of [
+    ["contest president\n", ""],
+    ["president", "senate"],
+    ["district 2", "district 3"],
+    ["among ruiz", "among smith"],
+    ["give park", "give yew"],
+    [/district 2(.*)1/s, "seats$12"],
+    ["district 2\namong park", "seats"],
+    [/president.*/s, "levy\npart leaders\ngive yes 1\n"],
+  ]) {
+    assert.throws(() => runWithRuling(RULING.replace(from, to), tied()), refused, to);
+  }
+  check(runWithRuling(RULING.replace("district 2", "leaders"), tied()), 0);
+  assert.throws(() => runWithRuling(RULING, tied(), 4), refused, "before the close");
+  const { archive, entry } = rulingIn(RULING);
+  const byPublishers = () => new Records({ ...archive, entries: archive.entries.with(9, entry) });
+  assert.throws(byPublishers, { why: /no key that may sign leaf 9 \(ruling\)/ });
+});
+
+test("parseEntry reads a ruling of the authority, in one form only", () => {
+  const parse = (lines) => parseEntry(rulingIn(lines).entry).leaf;
+  assert.deepEqual(parse("part at-large\ngive ash 10000\n").signers, { who: "role", role: "authority", least: 1 });
+  for (const [from, to] of [
+    ["district 2", "district"],
+    ["district 2", "state"],
+    ["among park", "among yew"],
+    ["among ruiz", "among park"],
+    ["give park 1\n", ""],
+    ["give park 1", "give park 0"],
+    ["give park 1", "give park 10001"],
+    ["give park 1", "give ruiz 1\ngive park 1"],
+  ]) {
+    assert.throws(() => parse(RULING.replace(from, to)), Malformed, to);
+  }
 });
 
 test("recount refuses `certified` after an adopted recount or a renaming, and without a certification", () => {

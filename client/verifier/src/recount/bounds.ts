@@ -6,20 +6,17 @@
 import type { Unit } from "../files.js";
 import { drawnRows } from "./arithmetic.js";
 import { possibleClaims } from "./claims.js";
-import { type Fraction, times } from "./fraction.js";
+import { type Fraction, least, most, times } from "./fraction.js";
 import type { Night, Part } from "./night.js";
 import { districtOf, isUnnamed, printOfFigures, thresholdOf } from "./outcome.js";
 import type { Precincts } from "./precincts.js";
-import { columnsOf, delegateWorthByUnit, type Row, rowsOf, sumOf } from "./sums.js";
+import { columnsOf, delegateWorthByUnit, type Row, resultOf, rowsOf, sumOf } from "./sums.js";
 
 /** The least and the largest rows of a unit, or of a district. */
 interface Range {
   low: Row[];
   high: Row[];
 }
-
-const least = (a: bigint, b: bigint): bigint => (a < b ? a : b);
-const most = (a: bigint, b: bigint): bigint => (a > b ? a : b);
 
 /** Whether no missing report, review, dispute, repeated count or game of chance can change the outcome. */
 export function isProvenFinal(precincts: Precincts, part: Part): boolean {
@@ -108,6 +105,3 @@ function rangeOfSheets(night: Night, part: Part, current: Row[], claims: Row[][]
     });
   return { low: end(least, most), high: end(most, least) };
 }
-
-const resultOf = ({ rules }: Night, { numbers }: Row): bigint =>
-  columnsOf(rules).result.reduce((sum, column) => sum + (numbers.get(column) ?? 0n), 0n);

@@ -7,7 +7,7 @@ import type { ContestRecount } from "./contest.js";
 import { exact } from "./fraction.js";
 import { type Certification, label, type Night, type Part, rowOf } from "./night.js";
 import { winnersOf } from "./outcome.js";
-import { Precincts } from "./precincts.js";
+import type { Precincts } from "./precincts.js";
 import { field, type LogRecord } from "./records.js";
 import { hasVotes, printOf } from "./sheets.js";
 import { areasOf, delegateWorthByUnit, type Row, rowsOf, type Sheets, sumOf } from "./sums.js";
@@ -19,16 +19,13 @@ export interface Outcome {
 
 /** Adds a difference to each contest whose file has another status or date. All contests are of these precincts. */
 export function compareCertified(now: Precincts, contests: ContestRecount[]): Outcome {
-  const { records } = now.night;
   const isRevoked = now.night.certification !== null && now.isStolen(now.night.certification.by);
   const certification = isRevoked ? null : now.night.certification;
-  const then = certification && new Precincts(records, certification.totals.index);
+  const then = certification && now.at(certification.totals.index);
   const change = certification && then && correctionOf(certification, then, now);
   const time = certification && new Date(1000 * Number(field(certification.by, "time")));
-  const lacksPrecincts = ({ heads, night }: ContestRecount): boolean =>
-    [...heads.keys()].some((unit) => !night.isPublished(unit) && !night.isTestLine(unit));
   for (const contest of contests) {
-    const isOfficial = certification !== null && !lacksPrecincts(contest);
+    const isOfficial = certification !== null && !contest.lacksPrecincts;
     contest.differences.members("the election", contest.file.json, {
       result_status: change !== null ? "corrected" : isOfficial ? "certified" : "unofficial",
       certified_at: time?.toISOString().replace(".000Z", "Z"),
@@ -49,7 +46,7 @@ export function compareCertified(now: Precincts, contests: ContestRecount[]): Ou
       sentence: `The results were corrected after leaf ${certification.by.index}: ${change.what}.`,
     };
   }
-  return contests.some(lacksPrecincts)
+  return contests.some(({ lacksPrecincts }) => lacksPrecincts)
     ? { result: "not_checked", sentence: `Precincts are withheld, so the published sums are not ${totals}.` }
     : { result: "passed", sentence: `The sums equal ${totals}.` };
 }
@@ -58,7 +55,7 @@ export function compareCertified(now: Precincts, contests: ContestRecount[]): Ou
 function correctionOf(certification: Certification, then: Precincts, now: Precincts) {
   let what = changeSince(certification, then, now);
   if (what === null && !mayChangeOutcome(certification, now)) return null;
-  const recorded = new Precincts(now.night.records, certification.by.index);
+  const recorded = now.at(certification.by.index);
   what ??= changedOutcome(recorded, now);
   if (what === null) return null;
   // Reviews and names count up to the certification. Without safeguards, figures can have changed since its totals.

@@ -34,10 +34,16 @@ interface Counted {
 
 const BASES = ["reported", "verified", "recomputed"] as const;
 
+/** The files of 1.3 and before have the test line, and count it in their progress. */
+export const listsTestLine = (night: Night, { json }: Published): boolean =>
+  list(json.areas).some(({ level, place }) => level === "county" && night.isTestCounty(shown(place)));
+
 export class ContestRecount {
   readonly differences = new Differences();
   /** The units with a current report, published or not. */
   readonly heads = new Map<Unit, Head>();
+  /** Whether a precinct has reported, and is not published. */
+  readonly lacksPrecincts: boolean;
   readonly night: Night;
   /** The rows of the state on the reported basis, without the test line. */
   readonly totals: Row[];
@@ -58,13 +64,15 @@ export class ContestRecount {
     this.night = night;
     this.compareNames();
     // The files of 1.3 and before have a county once for each of its districts.
-    const sections = areasOf(night, part);
+    const sections = areasOf(night, part, listsTestLine(night, file));
     const wholes = withWholeCounties(night, sections);
     const isWhole = ({ level, place, name }: Json): boolean =>
       level !== "county" || wholes.some((one) => one.id === place && one.name === name);
     const expected = list(file.json.areas).every(isWhole) ? wholes : sections;
     const counties = expected.filter(({ level }) => level === "county");
-    this.compareUnits(new Map(counties.flatMap(({ id, units }) => units.map((unit) => [unit, id]))));
+    const countyIds = new Map(counties.flatMap(({ id, units }) => units.map((unit) => [unit, id])));
+    this.compareUnits(sections[0]?.units ?? [], countyIds);
+    this.lacksPrecincts = [...this.heads.keys()].some((unit) => !night.isPublished(unit) && !night.isTestLine(unit));
     const areas = this.differences.pairs(file.json.areas, expected, {
       ofItem: ({ level, id }) => `${level} ${id}`,
       ofEntry: ({ level, place }) => `${shown(level)} ${shown(place)}`,
@@ -89,14 +97,22 @@ export class ContestRecount {
     const isCertified = stage === "certified";
     const { precincts, night, part } = this;
     const decides = (claim: Claim): boolean => winnersOf(precincts, part, night, claim).print !== winners?.print;
-    const isSettled = isCertified && winners?.isSettled === true && stated.can_change !== true;
-    const isFinal = isSettled && !openClaims(precincts, night.unitsOf(part)).some(decides);
+    const reasons = {
+      not_certified: stage === "counting",
+      corrected: stage === "corrected",
+      in_doubt: winners?.isInDoubt,
+      party_decides: isCertified && winners?.isLeftToParty,
+      can_change: stated.can_change === true,
+    };
+    const notFinal = Object.entries(reasons).flatMap(([reason, applies]) => (applies ? reason : []));
+    const isFinal = notFinal.length === 0 && !openClaims(precincts, night.unitsOf(part)).some(decides);
     this.differences.members("the outcome", stated, {
       stage,
       elected,
       elected_names: names,
       passed,
       is_final: isFinal,
+      ...(stated.not_final === undefined ? {} : { not_final: notFinal }),
     });
     this.isFinalUnproven = isFinal && stated.is_final === true && !isProvenFinal(precincts, part);
     if (this.isFinalUnproven) return;
@@ -112,9 +128,12 @@ export class ContestRecount {
     );
     const hasBasis = basis !== "recomputed" || night.rules.award !== null;
     const sound = basis === "reported" ? soundAmong(this.precincts, part, units) : units;
-    const parts = hasBasis ? decidedDelegates(night, part, units, sound) : null;
-    const expected = (parts ?? []).flatMap(({ name, seats }) =>
-      part.groups.map(({ id }) => ({ key: `${name} ${id}`, delegates: seats.get(id) ?? 0n })),
+    // A ruling names a tie in figures that the readers of a part may not see.
+    const decisions = { ...night.decisionsIn(part), ...(this.lacksPrecincts ? { rulings: [] } : {}) };
+    const parts = hasBasis ? decidedDelegates(night, part, units, sound, decisions) : [];
+    const idOf = (name: string): string => name.replace("district ", "");
+    const expected = parts.flatMap(({ name, seats }) =>
+      part.groups.map(({ id }) => ({ key: `${idOf(name)} ${id}`, delegates: seats.get(id) ?? 0n })),
     );
     const where = (key: string): string => `national delegates, ${basis}, ${key}`;
     const pairs = differences.pairs(object(file.json.national)[basis], expected, {
@@ -124,11 +143,17 @@ export class ContestRecount {
     });
     for (const [{ key, delegates }, entry] of pairs)
       differences.members(where(key), entry, { delegates }, "the recount");
-    if (basis !== "reported" || parts === null) return;
+    if (basis !== "reported") return;
+    const checked = parts.filter(({ waitsFor }) => waitsFor === "review");
+    const stated = object(file.json.national_being_checked);
+    const counts = [...Object.keys(stated).map((id) => [id, null]), ...checked.map((it) => [idOf(it.name), it.open])];
+    differences.members("national delegates, being checked", stated, Object.fromEntries(counts), "the recount");
+    if (parts.length === 0) return;
     const open = openSeats(parts);
     if (night.rules.award === null) differences.members("the total", file.json, { national_open: open }, "the recount");
     const each = holders(parts).map(([id, seats]) => `${this.nameOf(id)} ${seats}`);
-    this.delegates = each.length === 0 ? "" : [...each, ...(open > 0n ? [`${open} open`] : [])].join(", ");
+    const others = [`${open - openSeats(checked)} open`, `${openSeats(checked)} being checked`];
+    this.delegates = each.length === 0 ? "" : [...each, ...others.filter((it) => !it.startsWith("0 "))].join(", ");
   }
 
   private compareNames(): void {
@@ -151,14 +176,14 @@ export class ContestRecount {
     }
   }
 
-  private compareUnits(countyIds: Map<Unit, string>): void {
+  private compareUnits(listed: Unit[], countyIds: Map<Unit, string>): void {
     const { night, differences } = this;
-    const units = differences.pairs(this.file.json.units, night.unitsOf(this.part), {
+    const units = differences.pairs(this.file.json.units, listed, {
       ofItem: ({ id }) => id,
       ofEntry: ({ unit }) => shown(unit),
       where: (id) => `precinct ${id}`,
     });
-    for (const unit of night.unitsOf(this.part)) {
+    for (const unit of listed) {
       const head = this.precincts.head(unit);
       if (head !== null) this.heads.set(unit, head);
     }

@@ -8,6 +8,9 @@ export interface Fraction {
 
 export const ZERO: Fraction = { above: 0n, below: 1n };
 
+export const least = (a: bigint, b: bigint): bigint => (a < b ? a : b);
+export const most = (a: bigint, b: bigint): bigint => (a > b ? a : b);
+
 /** Returns zero if the denominator `below` is zero. */
 export function fraction(above: bigint, below: bigint): Fraction {
   if (below === 0n) return ZERO;

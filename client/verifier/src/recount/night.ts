@@ -2,8 +2,10 @@
 import type { Edit } from "../edits.js";
 import { latest } from "../election.js";
 import { type County, parseRoster, type Roster, readUnit, type Unit } from "../files.js";
+import type { Ruling } from "../leaf.js";
 import { placeName } from "../lines.js";
 import { type Column, parseRules, type Rules } from "../rules.js";
+import type { Decisions } from "./delegates.js";
 import { field, type LogRecord, type Records } from "./records.js";
 
 /** One contest, or the whole of an election without contests. Its id is then null. */
@@ -34,7 +36,11 @@ export class Night {
   readonly parts: Part[];
   /** The rows of withdrawn candidates, as reports name them. */
   readonly withdrawn = new Set<string>();
+  rulings: Ruling[] = [];
+  isClosed = false;
   certification: Certification | null = null;
+  /** Whether its results are those of 1.3 or before, which give no delegate while one is in doubt. */
+  isOfEarlierRelease = false;
   /** The first leaf that has published everything. */
   firstOpening: number | null = null;
   /** For each scope, whether its newest act publishes. */
@@ -137,10 +143,19 @@ export class Night {
     return this.roster.counties.get(unit.county ?? "");
   }
 
+  isTestLine({ county }: Unit): boolean {
+    return this.isTestCounty(county ?? "");
+  }
+
   /** The test line is a county that is worth nothing. In a caucus it is only that of the canary. */
-  isTestLine(unit: Unit): boolean {
-    const isOfCanary = unit.county === this.roster.units.get("canary")?.county;
-    return this.countyOf(unit)?.state === 0n && (this.rules.award === null || isOfCanary);
+  isTestCounty(id: string): boolean {
+    const isOfCanary = id === this.roster.units.get("canary")?.county;
+    return this.roster.counties.get(id)?.state === 0n && (this.rules.award === null || isOfCanary);
+  }
+
+  decisionsIn(part: Part): Decisions {
+    const withdrawn = part.groups.map(({ id }) => id).filter((id) => this.withdrawn.has(rowOf(part, id)));
+    return { withdrawn, rulings: this.rulings.filter(({ contest }) => contest === part.id) };
   }
 
   /** The newest act of the narrowest scope decides. Nothing is published before the first act. */
@@ -160,6 +175,8 @@ export class Night {
     for (const scope of scopes) this.gates.set(scope, type === "publish");
     if (type === "publish" && field(record, "scope") === "all") this.firstOpening ??= record.index;
     if (type === "close") this.certify(record);
+    this.isClosed ||= type === "close";
+    if (record.ruling) this.rulings.push(record.ruling);
     for (const scope of type === "hold" ? scopes : []) this.endPublications(scope);
     if (record.manifest?.recovered) this.endPublications("all");
   }

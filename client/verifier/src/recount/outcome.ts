@@ -1,18 +1,23 @@
 /** Derives who is elected and what has passed, from all figures that count. */
 import type { Unit } from "../files.js";
+import type { Ruling } from "../leaf.js";
 import { isWriteIns } from "./arithmetic.js";
 import type { Claim } from "./claims.js";
-import { type DividedPart, divide, holders, openSeats, type Votes } from "./delegates.js";
+import type { Decisions, DividedPart, Votes } from "./delegates.js";
+import { divide, holders, printOfParts, rulingOn, withCommonSeats, withRulings } from "./delegates.js";
+import { fraction, least, most, plus } from "./fraction.js";
 import { type Night, type Part, rowOf } from "./night.js";
 import type { Precincts } from "./precincts.js";
-import { delegateWorthByUnit, type Row, rowsOf, sumOf } from "./sums.js";
+import { delegateWorthByUnit, type Row, resultOf, rowsOf, sumOf } from "./sums.js";
 
 export interface Winners {
   /** Their ids, the best first. Empty for a question, and for a count that does not decide its contest. */
   elected: string[];
   passed: boolean | null;
-  /** Whether the count decides its contest, and leaves no seat open. */
-  isSettled: boolean;
+  /** Whether the count does not decide its contest, or leaves a seat or a delegate on which the party has not ruled. */
+  isLeftToParty: boolean;
+  /** Whether sheets that cannot be right decide a seat or a delegate. */
+  isInDoubt?: boolean;
   /** Equal for equal outcomes. It has the open seats, the delegates and the names too. */
   print: string;
 }
@@ -23,6 +28,9 @@ export interface UnitRows {
   rows: Row[];
 }
 
+/** The rows of a district, or with null those of the state. */
+type Sums = (district: string | null) => Row[];
+
 /** The findings of figures that cannot be right. */
 const CONTRADICTIONS = /^E_(must|above_roster|(first|final)_gt_\w+|over_awarded|award_without_votes)$/;
 
@@ -32,6 +40,8 @@ interface Line {
   total: bigint;
   seat: "in" | "tied" | "short" | "out";
 }
+
+type Decided = Winners & { seats: string; hasWriteIns: boolean };
 
 const [IN_FAVOUR, OPPOSED] = ["yes|si|for|approve|a favor", "no|against|reject|en contra"];
 const ABSTAIN = "abstain|abstencion|abstention|abstentions";
@@ -84,23 +94,49 @@ function votesNeeded(night: Night, part: Part, rows: Row[]): bigint | null {
 export const districtOf = (night: Night, unit: Unit): string | undefined =>
   (night.countyOf(unit) ?? night.rules.pools.get(unit.pool ?? ""))?.district;
 
-/** Equal for figures that give the same seats and delegates. */
-export function printOfFigures(night: Night, part: Part, units: UnitRows[]): string {
-  return `${decide(night, part, units).print} ${printOfParts(delegatesOf(night, part, units) ?? [])}`;
+/** The rule file's lines about a contest's national delegates, without their first word. */
+const delegateLines = (night: Night, part: Part): string[] =>
+  night.rules.award === null ? night.terms(part, "delegates") : night.ruleValues("national");
+
+/** Whether the nodes accept a ruling now. They do not look at the figures. */
+export function isValidRuling(night: Night, { contest, part: name, among, shares }: Ruling): boolean {
+  const part = night.parts.find(({ id }) => id === contest);
+  if (part === undefined || !night.isClosed) return false;
+  const isCandidate = (id: string): boolean => !isAbstention(id) && part.groups.some((group) => group.id === id);
+  if (![...among, ...shares.keys()].every(isCandidate)) return false;
+  if (among.length > 1 && ![...shares.keys()].every((id) => among.includes(id))) return false;
+  if (name === "seats") return among.length > 1 && [...shares.values()].every((count) => count === 1n);
+  return delegateLines(night, part).some((line) => name === "leaders" || line.startsWith(`${name} `));
 }
 
-/** The national delegates that these precincts give. Null if the contest has none. */
-export function delegatesOf(night: Night, part: Part, units: UnitRows[]): DividedPart[] | null {
-  const { rules } = night;
-  const lines = rules.award === null ? night.terms(part, "delegates") : night.ruleValues("national");
+/** Equal for figures that give the same seats and delegates on the same terms, and leave the party the same questions. */
+export function printOfFigures(night: Night, part: Part, units: UnitRows[]): string {
+  const parts = delegatesOf(night, part, sumsOf(night, part, units), { ...night.decisionsIn(part), rulings: [] });
+  return `${decide(night, part, units).print} ${printOfParts(parts)} ${parts.map((it) => `${it.tied};${it.terms}`)}`;
+}
+
+function sumsOf(night: Night, part: Part, units: UnitRows[]): Sums {
+  const known = new Map<string | null, Row[]>();
+  return (district) => {
+    const isWhole = district === null || (district === "state" && night.rules.award === null);
+    const inside = ({ unit, rows }: UnitRows): Row[][] =>
+      isWhole || districtOf(night, unit) === district ? [rows] : [];
+    return known.getOrInsertComputed(district, () => sumOf(night.rules, part, units.flatMap(inside)));
+  };
+}
+
+/** The national delegates that these sums give. Empty if the contest has none. */
+function delegatesOf(night: Night, part: Part, sums: Sums, { withdrawn, rulings }: Decisions): DividedPart[] {
+  const lines = delegateLines(night, part);
   const votesIn = (district: string | null): Votes => {
-    const isWhole = district === null || (district === "state" && rules.award === null);
-    const inside = units.flatMap(({ unit, rows }) => (isWhole || districtOf(night, unit) === district ? [rows] : []));
-    const all = totalsOf(sumOf(rules, part, inside));
-    const votes = all.filter(({ id }) => id !== "" && (rules.award !== null || !isAbstention(id)));
+    const all = totalsOf(sums(district));
+    const votes = all.filter(({ id }) => id !== "" && (night.rules.award !== null || !isAbstention(id)));
     return new Map(votes.map(({ id, total }) => [id, total]));
   };
-  return lines.length === 0 ? null : divide(lines, votesIn, night.marked(part, "never"));
+  const isSeveral = (id: string): boolean => isUnnamed(night, part, id) || /^others?$/.test(bare(id));
+  const unnamed = part.groups.map(({ id }) => id).filter(isSeveral);
+  const parts = lines.length === 0 ? [] : divide(lines, votesIn, night.marked(part, "never"), withdrawn);
+  return parts.map((one) => withRulings(one, unnamed, rulings));
 }
 
 function totalsOf(rows: Row[]): Omit<Line, "seat">[] {
@@ -109,7 +145,7 @@ function totalsOf(rows: Row[]): Omit<Line, "seat">[] {
 }
 
 /** The outcome of these precincts, and the seats that it follows from. */
-function decide(night: Night, part: Part, units: UnitRows[]): Winners & { seats: string; hasWriteIns: boolean } {
+function decide(night: Night, part: Part, units: UnitRows[], rulings: Ruling[] = []): Decided {
   const sheets = units.map(({ rows }) => rows);
   const rows = sumOf(night.rules, part, sheets);
   const [all, hasDelegates] = [totalsOf(rows), night.terms(part, "delegates").length > 0];
@@ -123,15 +159,22 @@ function decide(night: Night, part: Part, units: UnitRows[]): Winners & { seats:
   if (needed !== null && question?.answer != null) {
     const passed = first === 0n ? null : ranked.some(({ id, total }) => id === question.answer && total >= needed);
     const print = passed ? nameOf(part, question.answer) : String(passed);
-    return { elected: [], passed, isSettled: true, print, seats: String(passed), hasWriteIns: false };
+    return { elected: [], passed, isLeftToParty: false, print, seats: String(passed), hasWriteIns: false };
   }
   const seatOf = (total: bigint): Line["seat"] =>
     total < last || total === 0n ? "out" : total < (needed ?? 0n) ? "short" : total > next ? "in" : "tied";
   const lines = ranked.map((line): Line => ({ ...line, seat: seatOf(line.total) }));
   const writeIns = all.reduce((sum, { id, total }) => (isUnnamed(night, part, id) ? sum + total : sum), 0n);
+  const decides = night.method(part, "partial") === null;
+  const elects = decides && question === null && !hasDelegates;
+  const idsWith = (wanted: Line["seat"]): string[] =>
+    lines.flatMap(({ id, seat }) => (seat === wanted ? id : [])).sort();
+  const ruling = elects ? rulingOn(rulings, "seats", idsWith("tied"), BigInt(seats - idsWith("in").length)) : undefined;
   const fateOf = ({ id, total, seat }: Line): string => {
-    if (seat !== "in") return seat === "tied" ? seat : "";
-    if (BigInt(lines.filter((other) => other.total >= total).length) + writeIns / total > seats) return "challenged";
+    if (seat === "short" || seat === "out") return "";
+    if (seat === "tied" && !ruling?.shares.has(id)) return ruling ? "passed over" : seat;
+    const contenders = seat === "tied" ? seats : lines.filter((other) => other.total >= total).length;
+    if (BigInt(contenders) + writeIns / total > seats) return "challenged";
     return night.withdrawn.has(rowOf(part, id)) && !hasDelegates ? "withdrawn" : "elected";
   };
   const printOf = (of: (line: Line) => string): string =>
@@ -140,12 +183,11 @@ function decide(night: Night, part: Part, units: UnitRows[]): Winners & { seats:
       .sort()
       .join();
   const hasWriteIns = writeIns >= (needed ?? 1n) && writeIns >= last;
-  const decides = night.method(part, "partial") === null;
-  const elected = lines.filter((line) => decides && question === null && !hasDelegates && fateOf(line) === "elected");
+  const elected = lines.filter((line) => elects && fateOf(line) === "elected");
   return {
     elected: elected.map(({ id }) => id),
     passed: null,
-    isSettled: decides && (question !== null || hasDelegates || elected.length === seats),
+    isLeftToParty: !decides || (elects && elected.length !== seats),
     print: `${printOf(fateOf)} ${hasWriteIns}`,
     seats: lines.length > seats || needed !== null ? printOf(({ seat }) => seat) : "",
     hasWriteIns,
@@ -164,12 +206,42 @@ export function soundAmong(precincts: Precincts, part: Part, units: UnitRows[]):
   });
 }
 
-/** As `delegatesOf`. If sheets that cannot be right decide them, all are open; in a caucus, only with `level 4`. */
-export function decidedDelegates(night: Night, part: Part, units: UnitRows[], sound: UnitRows[]): DividedPart[] | null {
-  const divided = (some: UnitRows[]): DividedPart[] | null => delegatesOf(night, part, some);
-  const all = divided(units);
-  if (all === null || (night.rules.award !== null && !night.hasLevel(4))) return all;
-  return printOfParts(all) === printOfParts(divided(sound) ?? []) ? all : divided([]);
+/** A sheet in which every line also has the ballots that the sheet gives to no line. A figure may be too low. */
+function withBallotsWithoutVotes(night: Night, part: Part, { unit, rows }: UnitRows): UnitRows {
+  const brackets = night.ruleValues("sheet").flatMap((line) => line.match(/\(.*?\)/g) ?? []);
+  // In a split contest, the numbers of the whole room also count voters who do not have it.
+  const shared = brackets.some((ids) => ids.split(/[ ()]/).includes(part.id ?? "-")) ? night.rules.form?.room : [];
+  const room = (id: string): bigint => (shared?.some((it) => it.id === id) ? 0n : (rows.at(-1)?.numbers.get(id) ?? 0n));
+  const ballots = least(room("ballots"), unit.size || room("ballots"));
+  const spare = rows.reduce((rest, row) => rest - resultOf(night, row), ballots - room("rejected"));
+  return { unit, rows: rows.map((row) => ({ ...row, worth: plus(row.worth, fraction(most(spare, 0n), 1n)) })) };
+}
+
+/**
+ * The national delegates that stand if only the `sound` sheets are right. A line has the fewest if only its own figures are
+ * too high, and the others have the fewest if it alone has votes in the other sheets. Empty if the contest has none.
+ */
+export function decidedDelegates(
+  night: Night,
+  part: Part,
+  units: UnitRows[],
+  sound: UnitRows[],
+  decisions: Decisions,
+): DividedPart[] {
+  const divided = (sums: Sums): DividedPart[] => delegatesOf(night, part, sums, decisions);
+  const counted = sumsOf(night, part, units);
+  const all = divided(counted);
+  if (sound.length === units.length || (night.rules.award !== null && !night.hasLevel(4))) return all;
+  const trusted = sumsOf(night, part, sound);
+  if (!night.hasLevel(5) && printOfParts(all) === printOfParts(divided(trusted))) return all;
+  if (night.isOfEarlierRelease) return divided(sumsOf(night, part, []));
+  const raised = [...new Set(units).difference(new Set(sound))].map((it) => withBallotsWithoutVotes(night, part, it));
+  const highest = sumsOf(night, part, [...sound, ...raised]);
+  const mixed = (sums: Sums, other: Sums, line: number): DividedPart[] =>
+    divided((district) => sums(district).map((row, at) => (at === line ? (other(district)[at] ?? row) : row)));
+  const others = part.groups.flatMap((_, at) => [mixed(counted, trusted, at), mixed(trusted, highest, at)]);
+  others.push(divided(trusted));
+  return all.map((one, at) => others.reduce((kept, other) => withCommonSeats(kept, other[at] ?? kept), one));
 }
 
 /**
@@ -189,16 +261,18 @@ export function winnersOf(precincts: Precincts, part: Part, night = precincts.ni
   const sound = claim ? units : soundAmong(precincts, part, units);
   const [all, rest] = [decide(night, part, units), decide(night, part, sound)];
   const isInDoubt = all.seats !== rest.seats || ((all.hasWriteIns || rest.hasWriteIns) && all.print !== rest.print);
-  if (isInDoubt) return { elected: [], passed: null, isSettled: false, print: "in doubt" };
-  const delegates = decidedDelegates(precincts.night, part, units, sound);
-  if (delegates === null) return all;
-  const ids = holders(delegates).map(([id]) => id);
-  const hasUnnamed = ids.some((id) => isUnnamed(night, part, id) || /^others?$/.test(bare(id)));
+  if (isInDoubt) return { elected: [], passed: null, isLeftToParty: false, isInDoubt, print: "in doubt" };
+  const decisions = night.decisionsIn(part);
+  const ruled = decisions.rulings.length === 0 ? all : decide(night, part, units, decisions.rulings);
+  const delegates = decidedDelegates(precincts.night, part, units, sound, decisions);
+  const isWaiting = delegates.some(({ waitsFor }) => waitsFor === "review");
+  // Before rule level 5, one delegate in doubt keeps all of them out of what a certification fixes.
+  const fixed = isWaiting && !night.hasLevel(5) ? [] : delegates;
+  const names = holders(fixed).map(([id]) => nameOf(part, id));
   return {
-    ...all,
-    isSettled: all.isSettled && openSeats(delegates) === 0n && !hasUnnamed,
-    print: `${all.print} ${printOfParts(delegates)} ${ids.map((id) => nameOf(part, id)).sort()}`,
+    ...ruled,
+    isLeftToParty: ruled.isLeftToParty || delegates.some(({ waitsFor }) => waitsFor === "ruling"),
+    isInDoubt: isWaiting,
+    print: `${ruled.print} ${printOfParts(fixed)} ${names.sort()}`,
   };
 }
-
-const printOfParts = (parts: DividedPart[]): string => parts.map(({ seats }) => [...seats].sort().join()).join(";");

@@ -4,7 +4,8 @@ import type { Unit } from "../files.js";
 import { errorsOf } from "./arithmetic.js";
 import { Course, comparedSheet, type Head, type Surroundings } from "./course.js";
 import { label, Night, type Part, rowOf } from "./night.js";
-import { EXIT, Problem } from "./problem.js";
+import { isValidRuling } from "./outcome.js";
+import { EXIT, invalidArchive, Problem } from "./problem.js";
 import { field, type LogRecord, type Records } from "./records.js";
 import { changedIn, findingsOf, hasVotes, statedIn } from "./sheets.js";
 import { columnsOf } from "./sums.js";
@@ -34,6 +35,8 @@ export class Precincts {
     const trials = new Trials(this.night);
     for (const record of records.all.slice(0, size)) {
       this.night.size = record.index + 1;
+      if (record.ruling && !isValidRuling(this.night, record.ruling))
+        throw invalidArchive(`leaf ${record.index} is a ruling that the nodes must refuse`);
       if (trials.takes(record)) continue;
       const released = trials.releasedBy(record, (trial) => this.isStolen(trial));
       for (const one of [...released, record]) {
@@ -44,6 +47,14 @@ export class Precincts {
       }
       for (const unit of new Set(released.map((trial) => trial.unit ?? ""))) this.night.addToHistory(unit, record);
     }
+  }
+
+  /** The precincts at an earlier size. They keep all rulings: a ruling completes an outcome, and does not correct it. */
+  at(size: number): Precincts {
+    const { records, rulings, isOfEarlierRelease } = this.night;
+    const earlier = new Precincts(records, size);
+    Object.assign(earlier.night, { rulings, isOfEarlierRelease });
+    return earlier;
   }
 
   head({ id }: Unit): Head | null {

@@ -67,6 +67,10 @@ export function rowsOf(rules: Rules, part: Part, sheet: LogRecord | null, ratio:
   return [...rows, { group: null, numbers: new Map(own.map((id) => [id, room(id)])), worth: ZERO }];
 }
 
+/** A row's votes, or its delegates. */
+export const resultOf = ({ rules }: Night, { numbers }: Row): bigint =>
+  columnsOf(rules).result.reduce((sum, column) => sum + (numbers.get(column) ?? 0n), 0n);
+
 /** The last cell counts, because those that a dispute claims follow those of the sheet. */
 const countIn = (row: Cell[] | undefined, column: string): bigint | undefined =>
   row?.findLast((cell) => cell.column === column)?.count;
@@ -85,8 +89,8 @@ export function sumOf(rules: Rules, part: Part, units: Row[][]): Row[] {
 }
 
 /** The areas of a contest with their units: the state, then districts, counties and pools, each ascending. */
-export function areasOf(night: Night, part: Part): Area[] {
-  const units = night.unitsOf(part);
+export function areasOf(night: Night, part: Part, hasTestLine = true): Area[] {
+  const units = night.unitsOf(part).filter((unit) => hasTestLine || !night.isTestLine(unit));
   const unitsIn = { county: Map.groupBy(units, ({ county }) => county), pool: Map.groupBy(units, ({ pool }) => pool) };
   const area = (level: "county" | "pool", { id, name, district }: { id: string; name: string; district: string }) => ({
     level,
@@ -95,7 +99,8 @@ export function areasOf(night: Night, part: Part): Area[] {
     district: district === "-" ? null : district,
     units: unitsIn[level].get(id) ?? [],
   });
-  const counties = [...night.roster.counties.values()].sort(byId).map((county) => area("county", county));
+  const listed = [...night.roster.counties.values()].filter(({ id }) => hasTestLine || !night.isTestCounty(id));
+  const counties = listed.sort(byId).map((county) => area("county", county));
   const pools = [...night.rules.pools.values()].map((pool) => area("pool", pool));
   const places = [...counties.filter((county) => part.id === null || county.units.length > 0), ...pools];
   const districts = [...new Set(places.flatMap(({ district }) => district ?? []))].sort().map(

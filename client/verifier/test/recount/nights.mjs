@@ -16,14 +16,18 @@ const FORGERIES = [
   ({ outcome }) => Object.assign(outcome, { stage: outcome.stage === "certified" ? "corrected" : "certified" }),
   ({ outcome, groups: [first] }) => {
     const [elected, names] = outcome.elected.length > 0 ? [[], []] : [[first.group], [first.name]];
-    return Object.assign(outcome, { elected, elected_names: names, is_final: elected.length > 0, can_change: false });
+    const finality = { is_final: elected.length > 0, not_final: undefined, can_change: false };
+    return Object.assign(outcome, { elected, elected_names: names }, finality);
   },
   ({ national: { reported: [row] = [] } }) => row && Object.assign(row, { delegates: row.delegates + 1 }),
+  (file) => Object.assign(file, { national_being_checked: { ...file.national_being_checked, "at-large": 10_001 } }),
+  ({ outcome }) => Object.assign(outcome, { not_final: outcome.not_final?.slice(1) ?? ["in_doubt"] }),
   ({ units: [unit] }) => unit && Object.assign(unit, { standing: unit.standing === "held" ? "received" : "held" }),
   ({ units: [{ head } = {}] }) => head && Object.assign(head, { seq: head.seq + 1 }),
 ];
 
-const callFinal = ({ outcome }) => !outcome.is_final && Object.assign(outcome, { is_final: true, can_change: false });
+const callFinal = ({ outcome }) =>
+  !outcome.is_final && Object.assign(outcome, { is_final: true, not_final: undefined, can_change: false });
 
 assert.ok(useEquation(nativeEd25519Verify));
 const counts = { confirmed: 0, refused: 0, rejected: 0, undecided: 0, deceived: 0, final: 0, unproven: 0, closer: 0 };
@@ -32,8 +36,7 @@ const counts = { confirmed: 0, refused: 0, rejected: 0, undecided: 0, deceived: 
  * knows that the base is the sum of the votes, so it can prove more.
  */
 const hasCloserLimits = ({ outcome, units }) =>
-  typeof outcome.passed === "boolean" &&
-  units.every((unit) => ["received", "verified"].includes(unit.standing) || unit.unit === "canary");
+  typeof outcome.passed === "boolean" && units.every((unit) => ["received", "verified"].includes(unit.standing));
 
 /** Tally's limits for delegates are generous too, so now and then the recount's are the closer ones. */
 const hasOpenDelegates = ({ outcome }) => outcome.text.endsWith("The delegates can still change.");
