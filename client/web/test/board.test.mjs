@@ -10,7 +10,7 @@ globalThis.location ??= new URL("http://127.0.0.1/");
 globalThis.document ??= { documentElement: {}, querySelector: () => null };
 const SOURCES = `
   export * from "./shared/results/headline.ts"; export * from "./shared/results/ranking.ts"; export * from "./board/search.ts"; export { ageOf } from "./shared/results/documents.ts";
-  export { share } from "./shared/results/numbers.ts"; export * from "./shared/words/index.ts";
+  export { share, delegateCount } from "./shared/results/numbers.ts"; export * from "./shared/words/index.ts";
   export * from "./board/looks.ts"; export * from "./board/precinct-state.ts"; export { precinctsShown } from "./shared/results/progress.tsx";`;
 const inEnglish = await load(SOURCES);
 const { headline, waitingHeadline, status, rankingOf, share, searchFor, ageOf, sentenceOf } = inEnglish;
@@ -177,9 +177,9 @@ test("status of certified results names what was open, and whether that could ch
 });
 
 test("every kind of sentence in an announcement has Spanish words", () => {
-  const files = ["announcement.rs", "national_words.rs"].map((name) => `../../../crates/caucus/src/${name}`);
+  const files = ["announcement", "national_words", "delegate_table"].map((it) => `../../../crates/caucus/src/${it}.rs`);
   const source = files.map((file) => readFileSync(new URL(file, import.meta.url), "utf8")).join();
-  const otherWords = ["and", "or", "is", "are", "can", "vote", "votes", "precinct"];
+  const otherWords = ["and", "or", "is", "are", "was", "were", "can", "vote", "votes", "precinct", "delegate"];
   const kinds = [...source.matchAll(/"([a-z_]+)"/g)].map(([, word]) => word).filter((it) => !otherWords.includes(it));
   assert.ok(kinds.length >= 30, `${kinds.length} kinds`);
   for (const kind of kinds) {
@@ -190,6 +190,19 @@ test("every kind of sentence in an announcement has Spanish words", () => {
     const [said] = inSpanish.headline(totals, { ...totals.whole, announcement: { sentences } });
     assert.doesNotMatch(said, /English|undefined/, kind);
   }
+});
+
+test("Spanish tells the new first place from the certified one, and the delegates that stand from the others", () => {
+  const said = (kind, number, more) =>
+    inSpanish.headline(totalsOf({ groups: night([]).groups, headline: [{ kind, groups: [], number, ...more }] }))[0];
+  assert.equal(said("puts_first", "1", { groups: ["bo best", "ann ames"] }), "Pone en primer lugar a Bo Best, y no a Ann Ames");
+  assert.equal(said("national_in_doubt", "2", { further: ["75"] }), "Hay 75 delegados en firme, y se comprueban 2 delegados");
+  assert.equal(said("national_in_doubt", "1", { further: ["0"] }), "Se comprueba 1 delegado");
+});
+
+test("delegateCount prints no 0 for a number that can rise", () => {
+  const texts = [false, true].flatMap((canRise) => [0, 2].map((it) => inEnglish.delegateCount(it, canRise)));
+  assert.deepEqual(texts, ["0", "2", "?", "2+"]);
 });
 
 test("lookOfSupport colours a county by its side of the threshold, whichever answer is ahead", () => {

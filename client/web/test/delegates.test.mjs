@@ -30,6 +30,7 @@ county canary - 0 - Test line
 unit P-1 precinct alder 9000 North
 unit P-2 precinct birch 9000 South
 unit P-3 precinct birch 900 Ferry
+unit P-4 precinct birch 900 Mill
 unit canary precinct canary - Test line
 `;
 const MOVE = "2 delegates move from Bo Elm to Di Ash";
@@ -46,7 +47,36 @@ after(() => Promise.all([browser?.close(), night.remove()]));
 
 const fromRoot = (path) => fileURLToPath(new URL(`../../../${path}`, import.meta.url));
 const sees = (page, text) => page.getByText(text).first().waitFor();
-const rowsOf = async (table) => (await table.locator("tbody tr").allInnerTexts()).map((row) => row.split("\t"));
+const rowsOf = (table) =>
+  table
+    .locator("tbody tr")
+    .evaluateAll((rows) => rows.map(({ cells }) => [...cells].map((it) => it.textContent.trim())));
+
+/** Nothing is published yet. */
+async function findMergedPrecinct(board) {
+  await board.getByRole("searchbox").fill("mill");
+  await board.locator(".places li", { hasText: "Merged" }).getByRole("link").click();
+  await sees(board, /merged this precinct into South\. Its votes are counted there\. Reason: no hall/);
+  await hold(board, "precinct-merged");
+  await board.getByRole("link", { name: "South" }).click();
+  await sees(board, "This precinct includes Mill.");
+  await board.getByRole("link", { name: "All results" }).click();
+}
+
+/** Ferry reports more votes than it has voters. */
+async function voidImpossibleSheet(board) {
+  night.send("submit", "P-3", [10, 9000, 30]);
+  await sees(board.locator(".race"), "being checked. A number with +");
+  const rows = await rowsOf(board.locator(".delegates details", { hasText: "At large" }));
+  assert.match(rows.map((row) => row.at(-1)).join(" "), /^((\?|[1-9]\+) ?){3}$/);
+  await hold(board, "delegates-being-checked");
+  tally(`void P-3 --reason 'wrong sheet' ${night.both("registrar")}`);
+  await board.goto(`${night.pages}/#unit=P-3`);
+  await sees(board, /report out of the results.* Reason: wrong sheet/);
+  await board.getByText("The figures that left the totals").click();
+  await sees(board, "Bo Elm: 9,000");
+  await board.context().close();
+}
 
 async function upholdAndCorrect() {
   const desks = [];
@@ -78,6 +108,7 @@ async function upholdAndCorrect() {
 function recountRefusesFalseFinal() {
   execFileSync(fromRoot("ops/dev/verifier.sh"), ["build"]);
   tally("log archive copy");
+  assert.equal(JSON.parse(night.text("copy/results/precinct/P-4.json")).state, "merged");
   const file = JSON.parse(night.text("copy/results/results.json"));
   const words = [
     fromRoot("client/verifier/bin/recount.mjs"),
@@ -94,10 +125,14 @@ function recountRefusesFalseFinal() {
 }
 
 test("a correction upholds its dispute, and page, statement and /check have one table", async () => {
+  tally(`roster merge P-4 P-2 --voters 9900 --reason 'no hall' ${night.both("registrar")}`);
+  const early = await open(browser, night.pages, TRUSTING);
+  await findMergedPrecinct(early);
   tally(`publish --all --reason open ${night.both("publisher")}`);
   night.send("submit", "P-1", [2000, 2400, 698]);
   night.send("attest --channel paper", "P-1", [2000, 2400, 698], night.key("operator", 0));
   night.send("submit", "P-2", [3002, 1100, 800]);
+  await voidImpossibleSheet(early);
   tally(`roster close P-3 --reason flooded ${night.both("registrar")}`);
   const claims = "--cell 'ash votes 2800' --cell 'elm votes 1600'";
   tally(`dispute P-1 ${claims} --reason captain ${night.key("observer", 0)} --yes`);
@@ -110,12 +145,19 @@ test("a correction upholds its dispute, and page, statement and /check have one 
   tally(`certify ${night.both("publisher")}`);
   const board = await open(browser, night.pages, TRUSTING);
   for (const text of ["14.98%", "Birch: Ferry"]) await sees(board, text);
-  assert.deepEqual(await rowsOf(board.locator(".districts table").first()), [
-    ["Di Ash", "2,800", "54.9%", "2"],
-    ["Bo Elm", "1,600", "31.4%", "1"],
-    ["Cy Yew", "698", "13.7%", "0"],
+  const partOf = (name) => board.locator(".delegates details", { hasText: name });
+  assert.deepEqual(await rowsOf(partOf("District 1 · 3 delegates")), [
+    ["Di Ash", "2,800", "54.9%", "1.909", "2"],
+    ["Bo Elm", "1,600", "31.4%", "1.091", "1"],
+    ["Cy Yew", "698", "13.7%", "–", "0"],
   ]);
+  const atLarge = partOf("At large · 4 delegates");
+  assert.deepEqual((await rowsOf(atLarge))[0], ["Di Ash", "5,802", "58.0%", "2.730", "3"]);
+  await sees(atLarge, /which is 1,500\. .* × 4 ÷ 8,502, .* would move a delegate\./);
   await hold(board, "delegates-board");
+  await board.locator(".counties a", { hasText: "Birch" }).click();
+  await board.locator(".places li", { hasText: "Closed" }).getByRole("link", { name: "Ferry" }).click();
+  await sees(board, /closed this precinct.* Reason: flooded/);
 
   tally("statement --out statement.pdf");
   const first = execFileSync("pdftotext", ["-layout", "-l", "1", night.path("statement.pdf"), "-"], {

@@ -20,14 +20,14 @@ import { listed } from "../shared/words/forms.ts";
 import { withFullStops } from "../shared/words/headline.ts";
 import { words } from "../shared/words/index.ts";
 import { label } from "../shared/words/labels.ts";
-import { byName, UnitList, UnitState } from "./lists.tsx";
+import { byName, everyUnitOf, UnitList, UnitState } from "./lists.tsx";
 import { Loading } from "./loading.tsx";
 import { type Choice, Race } from "./race.tsx";
 import { EmbargoLine, Holds } from "./state.tsx";
 
 export function CountyPage({ totals, area, choice }: { totals: Totals; area: Area; choice: Choice }) {
   const precincts = useKnown<Precincts>(pathOf("precincts"), totals);
-  const units = (precincts?.units ?? []).filter((unit) => unit.area === area.id).sort(byName);
+  const units = (precincts === null ? [] : everyUnitOf(precincts)).filter((unit) => unit.area === area.id).sort(byName);
   const scopes = ["all", `county ${area.id}`, ...units.map(({ id }) => `unit ${id}`)];
   const hasFigures = area.values.length > 0;
   const contests = totals.contests?.filter(({ id }) => area.contests?.includes(id));

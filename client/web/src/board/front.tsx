@@ -1,11 +1,10 @@
 /** The front page: the headline, the candidates, the map, the counties and the corrections. */
-import type { JSX } from "preact";
-import { TableHead } from "../shared/elements.tsx";
-import { ARCHIVED_AT, type Counties, type Totals } from "../shared/results/documents.ts";
+import { useState } from "preact/hooks";
+import { ARCHIVED_AT, type Area, type Counties, type Totals } from "../shared/results/documents.ts";
 import { status, waitingHeadline } from "../shared/results/headline.ts";
 import { count } from "../shared/results/numbers.ts";
 import { ProgressBar } from "../shared/results/progress.tsx";
-import { isAward, setsOf } from "../shared/results/ranking.ts";
+import { isAward } from "../shared/results/ranking.ts";
 import { contestWords } from "../shared/words/contests.ts";
 import { toldOf, withFullStops } from "../shared/words/headline.ts";
 import { words } from "../shared/words/index.ts";
@@ -13,7 +12,8 @@ import { label } from "../shared/words/labels.ts";
 import { outcomeWords } from "../shared/words/outcome.ts";
 import { AllEdits, NewestChanges } from "./changes.tsx";
 import { CountyTable } from "./counties.tsx";
-import { byName } from "./lists.tsx";
+import { DelegateTable } from "./delegates.tsx";
+import { byName, Places, SearchHeading } from "./lists.tsx";
 import { Loading } from "./loading.tsx";
 import { MapOfCounties, useOutlines } from "./map.tsx";
 import { Correction } from "./outcome.tsx";
@@ -45,7 +45,7 @@ export function Front({ totals, counties, choice }: { totals: Totals; counties: 
           <MapOfCounties totals={totals} map={map} counties={counties} set={choice.set} />
         )}
       </div>
-      <Districts {...counties} totals={totals} />
+      <DelegateTable totals={totals} />
       <div class={counties === null ? "lower pending" : "lower"}>
         {map !== null && table}
         <NewestChanges totals={totals} />
@@ -54,39 +54,9 @@ export function Front({ totals, counties, choice }: { totals: Totals; counties: 
   );
 }
 
-/** More lines than these would push the counties far down, so their tables begin folded. */
-const MAX_OPEN_LINES = 8;
-
-/** The votes, shares and national delegates of each district. */
-const Districts = ({ totals, districts = [] }: Pick<Counties, "districts"> & { totals: Totals }): JSX.Element => (
-  <div class="districts">
-    {districts.map(({ id, seats, lines }) => (
-      <details key={id} open={districts.length * lines.length <= MAX_OPEN_LINES}>
-        <summary>
-          {outcomeWords.district} {id} · {words.national}: {seats}
-        </summary>
-        <table class="counties open">
-          <TableHead titles={[setsOf(totals)[0]?.name ?? "", words.share, outcomeWords.delegates]} hasCorner />
-          <tbody>
-            {lines.map(({ name, total, share, delegates }) => (
-              <tr key={name}>
-                <th scope="row" translate={false}>
-                  {label(name)}
-                </th>
-                <td>{total}</td>
-                <td>{share && `${share}%`}</td>
-                <td>{delegates ?? "–"}</td>
-              </tr>
-            ))}
-          </tbody>
-        </table>
-      </details>
-    ))}
-  </div>
-);
-
 /** The front page while nothing is published. */
-export function Waiting({ totals }: { totals: Totals }) {
+export function Waiting({ totals, areas }: { totals: Totals; areas: readonly Area[] }) {
+  const [typed, setTyped] = useState("");
   const candidates = totals.groups.filter(({ can_lead: canLead = true }) => canLead);
   return (
     <div class="waiting">
@@ -97,6 +67,12 @@ export function Waiting({ totals }: { totals: Totals }) {
       <div class="box">
         <ProgressBar progress={totals.whole.progress} hasCount={!totals.embargoed} />
         {totals.national > 0 && <p class="notes">{words.atStake(count(totals.national))}</p>}
+      </div>
+      <div class="quiet">
+        <SearchHeading title={words.precincts} label={words.find} typed={typed} setTyped={setTyped} />
+        <div aria-live="polite">
+          <Places totals={totals} areas={areas} typed={typed} ifNone={words.noSuchPlace} />
+        </div>
       </div>
       <h2>{totals.question ? contestWords.answers : words.candidates}</h2>
       <ul class="places">

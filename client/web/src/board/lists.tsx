@@ -1,6 +1,7 @@
 /** Lists of precincts: those of a county, search results, and those that are missing or in doubt. */
 
 import type { JSX } from "preact";
+import { NameLink } from "../shared/elements.tsx";
 import { addressOfArea, addressOfUnit } from "../shared/results/addresses.ts";
 import {
   type Area,
@@ -11,6 +12,7 @@ import {
   useKnown,
 } from "../shared/results/documents.ts";
 import { count } from "../shared/results/numbers.ts";
+import { contestWords } from "../shared/words/contests.ts";
 import { embargoWords } from "../shared/words/embargo.ts";
 import { language, words } from "../shared/words/index.ts";
 import { Loading } from "./loading.tsx";
@@ -19,6 +21,9 @@ import { searchFor } from "./search.ts";
 const alphabet = new Intl.Collator(language, { numeric: true });
 export const byName = (one: { name: string }, other: { name: string }): number =>
   alphabet.compare(one.name, other.name);
+
+/** Readers also look for the precincts that were closed or merged. */
+export const everyUnitOf = ({ units, removed = [] }: Precincts): ListedUnit[] => [...units, ...removed];
 
 /** `nameOf` gives the name of a county. A list of one county's precincts needs none. */
 export function UnitList({ units, nameOf }: { units: readonly ListedUnit[]; nameOf?: (area: string) => string }) {
@@ -73,11 +78,41 @@ export function SearchHeading({ title, label, typed, setTyped }: SearchProps): J
 /** The precincts that fit the typed words. Null if there are no words, and until the list has arrived. */
 export function useFoundUnits(typed: string, totals: Totals, nameOf: (area: string) => string): ListedUnit[] | null {
   // The search runs in the page, because a cache cannot keep the answers to free text.
-  const units = useKnown<Precincts>(typed.trim() === "" ? null : pathOf("precincts"), totals)?.units;
-  if (units === undefined) return null;
+  const precincts = useKnown<Precincts>(typed.trim() === "" ? null : pathOf("precincts"), totals);
+  if (precincts === null) return null;
+  const units = everyUnitOf(precincts);
   // An id has numbers that the reader does not see, so it only counts if no name fits.
   const named = searchFor(typed, units, ({ name, area }) => `${name} ${nameOf(area)}`);
   return named.length > 0 ? named : searchFor(typed, units, ({ id, name, area }) => `${name} ${nameOf(area)} ${id}`);
+}
+
+/** The number of precincts that `Places` shows. */
+const FOUND = 20;
+
+type PlacesProps = { totals: Totals; areas: readonly Area[]; typed: string; ifNone: string | false };
+
+/** The counties and precincts that a search finds. */
+export function Places({ totals, areas, typed, ifNone }: PlacesProps): JSX.Element | null {
+  const nameOf = (area: string): string => areas.find(({ id }) => id === area)?.name ?? "";
+  const counties = searchFor(typed, areas, ({ name }) => name);
+  const units = useFoundUnits(typed, totals, nameOf);
+  if (units === null) return null;
+  if (counties.length + units.length === 0) return ifNone ? <p>{ifNone}</p> : null;
+  return (
+    <>
+      <h2>{contestWords.places}</h2>
+      <ul class="places">
+        {counties.map(({ id, name }) => (
+          <li key={id}>
+            <NameLink href={addressOfArea(id)} name={name} />
+            <small>{words.county}</small>
+          </li>
+        ))}
+      </ul>
+      <UnitList units={units.slice(0, FOUND)} nameOf={nameOf} />
+      {units.length > FOUND && <p class="notes">{words.moreFound(count(units.length - FOUND))}</p>}
+    </>
+  );
 }
 
 /** If more precincts are missing, the page lists their counties. */

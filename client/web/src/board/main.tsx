@@ -140,7 +140,7 @@ function Part({ totals, state }: { totals: Totals; state: ComponentChildren }) {
       ) : hasResults(totals) ? (
         <Front totals={totals} counties={counties} choice={{ set, choose }} />
       ) : (
-        <Waiting totals={totals} />
+        <Waiting totals={totals} areas={areas} />
       )}
     </>
   );

@@ -2,7 +2,7 @@
 import type { JSX } from "preact";
 import { useState } from "preact/hooks";
 import { NameLink } from "../shared/elements.tsx";
-import { addressOfArea, addressOfContest, OPEN } from "../shared/results/addresses.ts";
+import { addressOfContest, OPEN } from "../shared/results/addresses.ts";
 import {
   ARCHIVED_AT,
   type Area,
@@ -23,15 +23,15 @@ import { words } from "../shared/words/index.ts";
 import { label } from "../shared/words/labels.ts";
 import { outcomeWords } from "../shared/words/outcome.ts";
 import { AllEdits, NewestChanges } from "./changes.tsx";
-import { SearchHeading, UnitList, useFoundUnits } from "./lists.tsx";
+import { Places, SearchHeading } from "./lists.tsx";
 import { MapOfCounties, useOutlines } from "./map.tsx";
 import { Correction, lineUnder, rowsOfSeats, SeatTag, seatsToShow, shareOf, ThresholdMark } from "./outcome.tsx";
 import { CheckedAgainstPaper } from "./paper.tsx";
 import { searchFor } from "./search.ts";
 import { EmbargoLine, Holds } from "./state.tsx";
 
-/** The number of candidates that a contest shows here, and of precincts that a search shows. */
-const [SHOWN, FOUND] = [3, 20];
+/** The number of candidates that a contest shows here. */
+const SHOWN = 3;
 
 interface Props {
   totals: Totals;
@@ -65,7 +65,7 @@ export function Overview({ totals, contests, areas }: Props): JSX.Element {
         ))}
       </ul>
       <div aria-live="polite" class="column">
-        {typed.trim() !== "" && <Places totals={totals} areas={areas} typed={typed} isAlone={found.length === 0} />}
+        <Places totals={totals} areas={areas} typed={typed} ifNone={found.length === 0 && contestWords.nothingFound} />
       </div>
       <FirstMap totals={totals} contests={contests} areas={areas} />
       <div class="column">{hasResults(totals) ? <NewestChanges totals={totals} /> : <AllEdits totals={totals} />}</div>
@@ -170,31 +170,5 @@ function ContestCard({ totals, contest }: { totals: Totals; contest: Contest }):
         </span>
       </p>
     </li>
-  );
-}
-
-type PlacesProps = Omit<Props, "contests"> & { typed: string; isAlone: boolean };
-
-/** The counties and precincts that a search finds. `isAlone` is true if it has found no contest. */
-function Places({ totals, areas, typed, isAlone }: PlacesProps): JSX.Element | null {
-  const nameOf = (area: string): string => areas.find(({ id }) => id === area)?.name ?? "";
-  const counties = searchFor(typed, areas, ({ name }) => name);
-  const units = useFoundUnits(typed, totals, nameOf);
-  if (units === null) return null;
-  if (counties.length + units.length === 0) return isAlone ? <p>{contestWords.nothingFound}</p> : null;
-  return (
-    <>
-      <h2>{contestWords.places}</h2>
-      <ul class="places">
-        {counties.map(({ id, name }) => (
-          <li key={id}>
-            <NameLink href={addressOfArea(id)} name={name} />
-            <small>{words.county}</small>
-          </li>
-        ))}
-      </ul>
-      <UnitList units={units.slice(0, FOUND)} nameOf={nameOf} />
-      {units.length > FOUND && <p class="notes">{words.moreFound(count(units.length - FOUND))}</p>}
-    </>
   );
 }

@@ -16,7 +16,7 @@ import {
 import { type Mixed, worked } from "../shared/caucus/worked.ts";
 import { List, NameLink, TableHead } from "../shared/elements.tsx";
 import { kindForPeople, valueIn } from "../shared/lines.ts";
-import { addressOfArea, addressOfContest } from "../shared/results/addresses.ts";
+import { addressOfArea, addressOfContest, addressOfUnit } from "../shared/results/addresses.ts";
 import {
   ARCHIVED_AT,
   type Precinct,
@@ -26,10 +26,10 @@ import {
   useDocument,
 } from "../shared/results/documents.ts";
 import { count, oneDecimal } from "../shared/results/numbers.ts";
-import { TitledEvents } from "../shared/story/events.tsx";
+import { TitledEvents, titleOf } from "../shared/story/events.tsx";
 import { contestWords } from "../shared/words/contests.ts";
 import { findings as meanings } from "../shared/words/findings.ts";
-import { words } from "../shared/words/index.ts";
+import { day, minute, words } from "../shared/words/index.ts";
 import { label } from "../shared/words/labels.ts";
 import { storyWords } from "../shared/words/story.ts";
 import { aloud } from "../shared/words/worked.ts";
@@ -49,7 +49,10 @@ export function PrecinctPage({ id, own, totals }: { id: string; own: number | un
   if (precinct === null) return <Loading isHeading />;
   if (precinct === "unknown") return <h1>{words.noSuchPlace}</h1>;
   const { name, area, area_name: county, state, sheet, withheld_because: reason, leaf_hash: leaf } = precinct;
-  const { terms, remark } = stateInWords(state, sheet);
+  const { acts = [] } = precinct;
+  const isVoided = state === "silent" && acts.some(({ kind }) => kind === "voided");
+  const isRemoved = state === "closed" || state === "merged";
+  const { terms, remark } = stateInWords(isVoided ? "voided" : state, sheet);
   return (
     <>
       <h1 class="lead" translate={false}>
@@ -60,7 +63,10 @@ export function PrecinctPage({ id, own, totals }: { id: string; own: number | un
         {terms.join(" · ")}
       </p>
       {remark !== null && <p class="notes">{remark}</p>}
-      {state === "silent" && <p>{words.noReportYet}</p>}
+      {acts.map((act) => (
+        <Act key={`${act.time} ${act.kind} ${act.other_id}`} act={act} />
+      ))}
+      {state === "silent" && !isVoided && <p>{words.noReportYet}</p>}
       {state === "unpublished" &&
         (!reason ? (
           <p>{words.notPublishedYet}</p>
@@ -76,7 +82,7 @@ export function PrecinctPage({ id, own, totals }: { id: string; own: number | un
           {contestWords.onSheet}: <span translate={false}>{precinct.contests.join(" · ")}</span>
         </p>
       )}
-      {sheet === null && <PaperOfPrecinct precinct={precinct} totals={totals} />}
+      {sheet === null && !isRemoved && <PaperOfPrecinct precinct={precinct} totals={totals} />}
       {sheet !== null && <Published precinct={precinct} sheet={sheet} totals={totals} />}
       {sheet?.story !== undefined && <TitledEvents story={sheet.story} rules={parseRules(sheet.rules)} own={own} />}
       {sheet !== null && ARCHIVED_AT === null && (
@@ -88,6 +94,28 @@ export function PrecinctPage({ id, own, totals }: { id: string; own: number | un
       )}
       {sheet !== null && <Notes precinct={precinct} sheet={sheet} />}
     </>
+  );
+}
+
+/** A void, a closing or a merge, with its time, its reason, and where the votes went. */
+function Act({ act }: { act: NonNullable<Precinct["acts"]>[number] }) {
+  const [start, end] = (storyWords.acts[act.kind] ?? act.kind).split("@");
+  const at = new Date(1000 * act.time);
+  const rules = act.rules === null ? null : parseRules(act.rules);
+  return (
+    <div class="wait">
+      {start}
+      {act.other_id !== null && <NameLink href={addressOfUnit(act.other_id)} name={act.other_name ?? act.other_id} />}
+      {end}{" "}
+      {act.reason === null ? storyWords.reasonWithheld : [`${storyWords.reason} `, <q key="reason">{act.reason}</q>]}
+      <div class="notes">{`${day(at)}, ${minute(at)}`}</div>
+      {rules !== null && act.cells.length > 0 && (
+        <details>
+          <summary>{storyWords.leftTotals}</summary>
+          <List items={act.cells.map((cell) => `${titleOf(rules, cell)}: ${count(cell.before)}`)} />
+        </details>
+      )}
+    </div>
   );
 }
 

@@ -2,7 +2,7 @@
 import { useState } from "preact/hooks";
 import { METHOD, OPEN } from "../shared/results/addresses.ts";
 import type { Area, Totals } from "../shared/results/documents.ts";
-import { count } from "../shared/results/numbers.ts";
+import { count, delegateCount, delegatesBeingChecked } from "../shared/results/numbers.ts";
 import { ProgressBar } from "../shared/results/progress.tsx";
 import { colourOf, type DataSet, type Row, rankingOf, setsOf } from "../shared/results/ranking.ts";
 import { contestWords } from "../shared/words/contests.ts";
@@ -35,25 +35,28 @@ export function Race({ totals, area, choice }: { totals: Totals; area: Area; cho
   const sets = setsOf(totals);
   const isWhole = area === totals.whole;
   const national = isWhole ? rankingOf(totals.groups, area, 0).rows.filter((group) => group.national > 0) : [];
+  const beingChecked = isWhole ? delegatesBeingChecked(totals) : 0;
+  const hasNational = national.length + beingChecked > 0;
+  const delegates = national.map((group) => `${group.name} ${delegateCount(group.national, beingChecked > 0)}`);
   const { impossible } = area.progress;
   const panel = sets.length > 1 ? { role: "tabpanel" as const, "aria-labelledby": `tab-${set.id}` } : {};
   return (
     <section class="race">
       {sets.length > 1 && <Tabs sets={sets} choice={choice} />}
       <div id="set" {...panel}>
-        <Table totals={totals} area={area} set={set} hasNational={national.length > 0} />
+        <Table totals={totals} area={area} set={set} hasNational={hasNational} />
       </div>
       <OutcomeNote outcome={outcomeIn(area, set)} />
       <ProgressBar progress={area.progress} />
       <div class="notes">
         {isWhole && totals.contest == null && <CheckedAgainstPaper totals={totals} />}
-        {national.length > 0 && (
+        {hasNational && (
           <p>
             <span class="wider">* {words.ofNational(count(totals.national))} </span>
             <span class="narrower">
-              {words.nationalAre(count(totals.national))}{" "}
-              {national.map((group) => `${group.name} ${group.national}`).join(", ")}.{" "}
+              {delegates.length > 0 && `${words.nationalAre(count(totals.national))} ${delegates.join(", ")}. `}
             </span>
+            {beingChecked > 0 && <b>{outcomeWords.beingChecked(beingChecked)} </b>}
             <a href={METHOD}>{words.howCounted}</a>
           </p>
         )}
@@ -125,7 +128,7 @@ function Table({ totals, area, set, hasNational }: { totals: Totals; area: Area;
     <>
       <td class="value">{set.format(value)}</td>
       <td class="share">{shareOf(printed, value, sum)}</td>
-      {hasNational && <td class="wider">{count(national)}</td>}
+      {hasNational && <td class="wider">{delegateCount(national, delegatesBeingChecked(totals) > 0)}</td>}
     </>
   );
   return (

@@ -269,7 +269,7 @@ function answerOf(
             ? [say.recorded, say.certification.is, say.admittedSigners]
             : [say.genuine, say.certification.is, ""],
         ];
-      if (name === null) return ["done", [say.genuine, say.entry(null), ""]];
+      if (name === null) return ["done", [say.genuine, leaf.type === "ruling" ? say.ruling : say.entry(null), ""]];
       if (hasUnknownSigner) {
         // People at headquarters make their keys during the night, so the election's files never have them.
         return leaf.signers.who === "role"

@@ -5,7 +5,9 @@ import { askAnyNode } from "../shared/anywhere.ts";
 import type { Rules } from "../shared/caucus/rules.ts";
 import { List, TableHead } from "../shared/elements.tsx";
 import { Says } from "../shared/frame.tsx";
+import { delegateCount, delegatesBeingChecked } from "../shared/results/numbers.ts";
 import { label } from "../shared/words/labels.ts";
+import { outcomeWords } from "../shared/words/outcome.ts";
 import { rowsHeading } from "../shared/words/report/index.ts";
 import type { Certification, GroupTotals, PageTotals } from "./certified.ts";
 import { fourDecimals, grouped, rowsOf, statusOf, totalsIn } from "./certified.ts";
@@ -90,9 +92,9 @@ function Table({ rows, rules, index }: { rows: readonly GroupTotals[]; rules: Ru
   });
   const stands =
     now?.official === "certified" && now.certified?.leaf === Number(index) && lines.every((it) => it.isSame);
-  const more = stands
-    ? [say.certification.share, ...(lines.some((it) => it.national) ? [say.certification.delegates] : [])]
-    : [];
+  const beingChecked = stands ? delegatesBeingChecked(now) : 0;
+  const hasDelegates = beingChecked > 0 || lines.some((it) => it.national);
+  const more = stands ? [say.certification.share, ...(hasDelegates ? [say.certification.delegates] : [])] : [];
   const headings = [rowsHeading(rules), award === null ? name : say.certification.equivalents];
   return (
     <>
@@ -108,11 +110,12 @@ function Table({ rows, rules, index }: { rows: readonly GroupTotals[]; rules: Ru
                 </th>
                 <td data-column={headings[1]}>{total}</td>
                 {stands && <td data-column={more[0]}>{share ? `${share}%` : "-"}</td>}
-                {more.length > 1 && <td data-column={more[1]}>{national}</td>}
+                {more.length > 1 && <td data-column={more[1]}>{delegateCount(national ?? 0, beingChecked > 0)}</td>}
               </tr>
             ))}
         </tbody>
       </table>
+      {beingChecked > 0 && <p>{outcomeWords.beingChecked(beingChecked)}</p>}
       {stands && <p class="soft">{say.certification.derived}</p>}
     </>
   );

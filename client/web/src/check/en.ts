@@ -26,6 +26,7 @@ export const en = {
   entered: (unit: string) => `Headquarters recorded exactly these numbers for ${unit}.`,
   secondEntry: (unit: string) => `A second person recorded exactly these numbers for ${unit}.`,
   countedAgain: (unit: string) => `Headquarters checked ${unit} again and recorded exactly these numbers.`,
+  ruling: "The election's log has exactly this ruling of the party on a tie or on open delegates.",
   entry: (unit: string | null) => `The election's log has exactly this entry${unit === null ? "" : ` about ${unit}`}.`,
   certification: {
     is: "This is a certification of the results. Compare its totals with those of the printed statement.",

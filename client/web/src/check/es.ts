@@ -23,6 +23,7 @@ export const es: CheckWords = {
   entered: (unit) => `La sede registró exactamente estos números para ${unit}.`,
   secondEntry: (unit) => `Una segunda persona registró exactamente estos números para ${unit}.`,
   countedAgain: (unit) => `La sede revisó ${unit} otra vez y registró exactamente estos números.`,
+  ruling: "El registro de la elección tiene exactamente esta decisión del partido sobre un empate o delegados sin asignar.",
   entry: (unit) => `El registro de la elección tiene exactamente esta entrada${unit === null ? "" : ` sobre ${unit}`}.`,
   certification: {
     is: "Esta es una certificación de los resultados. Compare sus totales con los del acta impresa.",

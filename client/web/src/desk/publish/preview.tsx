@@ -4,9 +4,10 @@ import { answeringHost } from "../../shared/anywhere.ts";
 import { type Canvass, get } from "../../shared/api.ts";
 import { Says } from "../../shared/frame.tsx";
 import { hasResults, type Precincts, publishedIn, type Totals } from "../../shared/results/documents.ts";
-import { count } from "../../shared/results/numbers.ts";
+import { count, delegateCount, delegatesBeingChecked } from "../../shared/results/numbers.ts";
 import { type DataSet, rankingOf, setsOf } from "../../shared/results/ranking.ts";
 import { words } from "../../shared/words/index.ts";
+import { outcomeWords } from "../../shared/words/outcome.ts";
 import { type Effect, stopIn } from "../act-effect.ts";
 import { say as ofPaper } from "../paper/words.ts";
 import { useFetched, useRead } from "../reader.ts";
@@ -174,12 +175,16 @@ const Table = ({ heading, ranked, columns }: { heading: string; ranked: Totals; 
 
 /** The national delegates that follow from `totals`, with the earlier number where it differs. */
 function National({ totals, before }: { totals: Totals; before: Totals }) {
+  const beingChecked = delegatesBeingChecked(totals);
   const shares = rankingOf(totals.groups, totals.whole, 0).rows.flatMap(({ id, name, national }) => {
     const was = before.groups.find((group) => group.id === id)?.national ?? 0;
-    if (was !== national) return [`${name} ${national} (${say.now} ${was})`];
-    return national > 0 ? [`${name} ${national}`] : [];
+    const share = `${name} ${delegateCount(national, beingChecked > 0)}`;
+    if (was !== national) return [`${share} (${say.now} ${delegateCount(was, delegatesBeingChecked(before) > 0)})`];
+    return national > 0 ? [share] : [];
   });
-  return shares.length === 0 ? null : <p>{`${say.nationalAfterwards} ${shares.join(", ")}.`}</p>;
+  const sentences = shares.length === 0 ? [] : [`${say.nationalAfterwards} ${shares.join(", ")}.`];
+  if (beingChecked > 0) sentences.push(outcomeWords.beingChecked(beingChecked));
+  return sentences.length === 0 ? null : <p>{sentences.join(" ")}</p>;
 }
 
 /** Nodes mark only published precincts as impossible, so the names appear only if those are all of them. */

@@ -1,4 +1,5 @@
 /** Formats numbers and shares for the results page, rounded to one decimal. */
+import type { components } from "../../schema.d.ts";
 import { language } from "../words/language.ts";
 
 /** Numbers use the formats of the United States in both languages, with a decimal point. */
@@ -10,6 +11,13 @@ const [whole, decimal] = [
 ];
 export const count = (number: number): string => whole.format(number);
 export const oneDecimal = (number: number | string): string => decimal.format(Number(number));
+
+export const delegatesBeingChecked = ({ delegates = [] }: components["schemas"]["PageTotals"]): number =>
+  delegates.reduce((sum, part) => sum + part.being_checked, 0);
+
+/** A number of delegates. If it can rise, none is unknown and never 0. */
+export const delegateCount = (number: number, canRise: boolean): string =>
+  !canRise ? count(number) : number > 0 ? `${count(number)}+` : "?";
 
 /** A margin above zero is never shown as 0.0. A small one gets as many decimals as it needs. */
 export const margin = (number: number): string =>

@@ -12,7 +12,7 @@ import { type Fate, isChange, type Story, type StoryCell, type StoryEvent } from
 const SAME_WORDS: Record<string, string> = { corrected: "changed", repeated: "agrees", rival: "differs" };
 
 /** The column is named only if a row has several. */
-function titleOf(rules: Rules, { column, group }: StoryCell): string {
+export function titleOf(rules: Rules, { column, group }: StoryCell): string {
   const { columns } = rules.form;
   const isOnlyColumn = group !== "" && columns.length === 1 && columns[0]?.id === column;
   const title = isOnlyColumn ? rowTitle(rules, group) : cellTitle(rules, { column, group: group || null });

@@ -83,6 +83,9 @@ export const en = {
     held: "Under review",
     unpublished: "Not published",
     silent: "Not reported",
+    voided: "Report taken out",
+    closed: "Closed",
+    merged: "Merged",
   }),
   /** A state after a number of precincts. */
   afterNumber: (state: string, _units: number) => state.toLowerCase(),
@@ -223,6 +226,7 @@ export const en = {
     roster: "list of precincts",
     close: "night closed",
     certify: "results certified",
+    ruling: "the party's ruling",
   }),
   noReportYet: "This precinct has not reported yet.",
   signedInAndElects: (people: string, delegates: string) =>

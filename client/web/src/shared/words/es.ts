@@ -83,6 +83,9 @@ export const es: Words = {
     held: "En revisión",
     unpublished: "Sin publicar",
     silent: "Sin reportar",
+    voided: "Reporte anulado",
+    closed: "Cerrado",
+    merged: "Fusionado",
   },
   afterNumber: (state, units) => state.toLowerCase().replace(/ado\b/, units === 1 ? "ado" : "ados"),
 
@@ -228,6 +231,7 @@ export const es: Words = {
     roster: "lista de precintos",
     close: "cierre",
     certify: "resultados certificados",
+    ruling: "decisión del partido",
   },
   noReportYet: "Este precinto aún no ha reportado.",
   signedInAndElects: (people, delegates) =>

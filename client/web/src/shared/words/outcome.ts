@@ -1,5 +1,5 @@
 /** The sentences of an announcement in Spanish, and what the results page says around them. */
-import { listed } from "./forms.ts";
+import { listed, one, table } from "./forms.ts";
 import { language } from "./language.ts";
 
 /** The parts of one sentence, ready to be read. */
@@ -51,6 +51,8 @@ function ofDelegates({ names, number, further }: Parts): Record<string, string> 
   const all = `${names[0]} se lleva los ${number}, con el ${further[0]}% de los votos`;
   const place = further.length > 0 ? ` en el distrito ${further[0]}` : "";
   const open = `${number === "1" ? "Queda 1 delegado" : `Quedan ${number} delegados`} sin asignar${place}`;
+  const delegates = (count = ""): string => `${count} ${count === "1" ? "delegado" : "delegados"}`;
+  const checked = `${number === "1" ? "comprueba" : "comprueban"} ${delegates(number)}`;
   const [from, to] = [names.slice(0, Number(further[0])), names.slice(Number(further[0]))].map(
     (side) => listed(side, "y") || "los no asignados",
   );
@@ -65,7 +67,16 @@ function ofDelegates({ names, number, further }: Parts): Record<string, string> 
     national_unqualified: `${open}: nadie alcanza el umbral`,
     national_no_votes: `${open}: aún no hay votos en las sumas`,
     national_unnamed: `«${names[0]}» reúne votos de varias personas. No se cuentan por nombre; el partido debe decidir`,
-    national_being_checked: `Aún no hay delegados nacionales: ${number === "1" ? "se comprueba 1 precinto" : `se comprueban ${number} precintos`}`,
+    national_all_withdrawn: `${open}: se retiraron todas las candidaturas que alcanzan el umbral`,
+    national_in_doubt: further[0] === "0" ? `Se ${checked}` : `Hay ${delegates(further[0])} en firme, y se ${checked}`,
+    national_ruled: `La decisión del partido da ${delegates(number)} a ${names[0]}`,
+    national_unmoved: "Ningún delegado cambia de candidatura",
+    part_threshold: `Para alcanzar el umbral se necesitan ${number} de los ${further[0]} votos`,
+    part_lowered: `Nadie alcanza el umbral, así que basta la mitad de los ${further[0]} votos de quien va primero: ${number}`,
+    part_passed_on: `Estos delegados se reparten entre las demás candidaturas, sin ${names[0]}`,
+    part_quota: `La cuota es el total de una candidatura × ${number} ÷ ${further[0]}, la suma de las que se reparten los delegados`,
+    part_in_doubt: `Se ${checked}, porque estos totales incluyen cifras que no pueden ser correctas`,
+    part_closest: `Un delegado cambiaría si ${number === "1" ? "1 voto pasara" : `${number} votos pasaran`} de ${names[0]} a ${names[1]}`,
     national_can_change: "Los delegados todavía pueden cambiar",
     lead_and_national_can_change: "El primer lugar y los delegados todavía pueden cambiar",
   };
@@ -100,12 +111,15 @@ export function outcomesInSpanish(parts: Parts): Record<string, string> {
     won_last_seat: `${first} ganó el último puesto por ${votes} sobre ${second}`,
     unfilled: `${isOne ? "Queda" : "Quedan"} sin cubrir ${number} de ${further[0]} puestos`,
     tie_to_break: `${all} empatan. El partido debe resolver el empate`,
+    tie_broken: `El partido resolvió el empate a favor de ${all}`,
     withdrawn_winner: `Se elegiría a ${all}. El partido debe decidir a quién se elige en su lugar`,
     write_ins_to_count: `${unnamedInSpanish(further)} tienen ${votes}, y podrían obtener un puesto${names.length > 0 ? ` en lugar de ${listed(names, "o")}` : ""}. El partido debe contarlos por nombre`,
     no_other_candidate: "Ninguna otra candidatura tiene votos",
     seats_to_fill: `El partido debe decidir cómo cubrir ${isOne ? "el puesto vacante" : "los puestos vacantes"}`,
     cannot_be_right: `Las cifras de ${listed(further, "y")} no pueden ser correctas, y deciden el desenlace`,
     corrected: `${cause} da otro desenlace, que no está certificado`,
+    puts_first: `Pone en primer lugar a ${listed(names.slice(0, Number(number)), "y")}, y no a ${listed(names.slice(Number(number)), "y")}`,
+    certified_first: `${all} en primer lugar`,
     outcome_stands: "Las correcciones desde la certificación no cambian este desenlace",
     certification_revoked: "La certificación quedó sin efecto, porque una de sus claves se revocó por robo",
     outcome_withheld: "El desenlace certificado no se muestra aquí",
@@ -128,7 +142,12 @@ const en = {
   soFar: "so far",
   notMet: "Precincts that did not meet",
   district: "District",
+  parts: table({ "at-large": "At large", leaders: "Party leaders", "district state": "The state as one district" }),
+  seats: (all: number): string => one(all, "delegate", "delegates"),
+  quota: "Quota",
   delegates: "Delegates",
+  beingChecked: (all: number): string =>
+    `${one(all, "delegate is", "delegates are")} being checked. A number with + can rise, and ? is not known yet.`,
   partyDecides: "The party's own rules decide who gets its delegates.",
   aboutSupport: "Pale to strong: under 5, 5 to 10, over 10 points from the threshold.",
 };
@@ -145,7 +164,16 @@ const es: typeof en = {
   soFar: "hasta ahora",
   notMet: "Precintos que no se reunieron",
   district: "Distrito",
+  parts: {
+    "at-large": "Por todo el estado",
+    leaders: "Líderes del partido",
+    "district state": "El estado como distrito",
+  },
+  seats: (all) => one(all, "delegado", "delegados"),
+  quota: "Cuota",
   delegates: "Delegados",
+  beingChecked: (all) =>
+    `${one(all, "delegado está", "delegados están")} en comprobación. Un número con + puede subir, y ? aún no se sabe.`,
   partyDecides: "Las reglas del propio partido deciden quién recibe sus delegados.",
   aboutSupport: "De tenue a intenso: a menos de 5, de 5 a 10, a más de 10 puntos del umbral.",
 };

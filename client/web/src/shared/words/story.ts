@@ -46,6 +46,15 @@ const en = {
     closed: "The precinct was closed or merged",
     certified: "Two publishers certified the result",
   } as Texts,
+  /** `@` stands for the other precinct. */
+  acts: {
+    voided: "Two registrars took this precinct's report out of the results. It is in no total.",
+    closed: "Two registrars closed this precinct. It has no votes in the results.",
+    merged: "Two registrars merged this precinct into @. Its votes are counted there.",
+    joined: "This precinct includes @. Two registrars merged them.",
+  } as Texts,
+  reasonWithheld: "The reason is not published.",
+  leftTotals: "The figures that left the totals",
   change: (name: string, before: string, after: string): string => `${name} from ${before} to ${after}`,
   end: {
     none: "The result is not certified yet.",
@@ -120,6 +129,14 @@ const es: typeof en = {
     closed: "El precinto se cerró o se fusionó",
     certified: "Dos editores certificaron el resultado",
   },
+  acts: {
+    voided: "Dos registradores anularon el reporte de este precinto. No está en ningún total.",
+    closed: "Dos registradores cerraron este precinto. No tiene votos en los resultados.",
+    merged: "Dos registradores fusionaron este precinto con @. Sus votos se cuentan allí.",
+    joined: "Este precinto incluye a @. Dos registradores los fusionaron.",
+  },
+  reasonWithheld: "El motivo no está publicado.",
+  leftTotals: "Las cifras que salieron de los totales",
   change: (name, before, after) => `${name} de ${before} a ${after}`,
   end: { none: "El resultado aún no está certificado.", changed: "Los números actuales no son los certificados." },
   thisReceipt: "este recibo",
