@@ -1,11 +1,18 @@
 //! National delegates from a plain vote: real nights, the rule file, the words and the outlook.
 
+mod clauses;
+mod closest_move;
+mod contest;
+mod doubt;
+mod rulings;
+
 use std::collections::{BTreeMap, BTreeSet};
 
 use caucus::{
     Basis, Cell, ColumnId, ContestRules, DelegateRounding, DelegateRule, DistrictId, ElectionRules,
-    GroupId, Ranking, Results, Roster, SheetRules, Standing, Totals, UnitInput, Worksheet,
-    allocate_national, lead_and_delegates_can_change, unit_sdes, with_full_stops,
+    GroupId, NationalDelegates, PartyDecisions, Ranking, Results, Roster, SheetRules, Standing,
+    Totals, UnitInput, Worksheet, allocate_national, lead_and_delegates_can_change, unit_sdes,
+    with_full_stops,
 };
 use proptest::prelude::*;
 use proptest::test_runner::{Config, RngSeed};
@@ -60,6 +67,17 @@ fn results(rules: &SheetRules, roster: &Roster, sheets: &[Worksheet]) -> Results
     Results::of(Basis::Reported, rules, roster, sheets).unwrap()
 }
 
+fn delegates_without_decisions(rules: &ElectionRules, results: &Results) -> NationalDelegates {
+    allocate_national(rules.first_contest(), results, &PartyDecisions::default()).unwrap()
+}
+
+fn withdrawals(withdrawn: &[GroupId]) -> PartyDecisions {
+    PartyDecisions {
+        withdrawn: withdrawn.to_vec(),
+        rulings: Vec::new(),
+    }
+}
+
 #[test]
 fn national_gives_the_published_delegates_and_breaks_no_tie() {
     let cases: Vec<&str> = include_str!("delegates.txt")
@@ -91,8 +109,7 @@ fn national_gives_the_published_delegates_and_breaks_no_tie() {
             .iter()
             .map(|(_, votes)| sheet(parse_counts(votes)))
             .collect();
-        let delegates =
-            allocate_national(rules.first_contest(), &results(&rules, &roster, &sheets)).unwrap();
+        let delegates = delegates_without_decisions(&rules, &results(&rules, &roster, &sheets));
         let awarded = rules
             .groups()
             .iter()
@@ -137,6 +154,11 @@ fn parse_refuses_delegates_that_cannot_be_divided() {
             with_line("delegates all more-than 49/100"),
             "ash elm",
             "two candidates could reach",
+        ),
+        (
+            with_line("delegates otherwise half-of-leader"),
+            "ash elm",
+            "only a rule with a threshold",
         ),
         (TEN_AT_LARGE.replace("10", "0"), "ash elm", "1 to 10000"),
         (
@@ -211,7 +233,7 @@ fn ranking(lines: &str, votes: &[&str], withdrawn: &[GroupId]) -> Ranking {
     Ranking::of_contest(
         (rules.first_contest(), &roster),
         &results(&rules, &roster, &sheets),
-        withdrawn,
+        &withdrawals(withdrawn),
         doubted,
     )
 }
@@ -295,7 +317,7 @@ fn final_words_name_the_delegates_and_what_is_left_to_settle() {
             TEN_AT_LARGE,
             &["ash 70 elm 30", "ash 0 elm 20"],
             false,
-            "No delegates yet: 1 precinct is being checked. ash has the most",
+            "Delegates: ash 6, elm 3. 9 delegates stand, and 1 is being checked. ash has the most",
         ),
         (
             TEN_AT_LARGE,
@@ -307,7 +329,8 @@ fn final_words_name_the_delegates_and_what_is_left_to_settle() {
         let ranking = ranking(lines, votes, &[]);
         let words = with_full_stops(ranking.final_sentences());
         assert!(words.starts_with(start), "{words}");
-        assert_eq!(ranking.leaves_nothing_open(), is_settled, "{words}");
+        let is_final = ranking.leaves_nothing_open() && !ranking.is_in_doubt();
+        assert_eq!(is_final, is_settled, "{words}");
     }
 }
 
@@ -317,8 +340,7 @@ fn most_votes_by_part_gives_each_district_to_its_first() {
     let rules = parse(lines, "ash elm").unwrap();
     let roster = roster(&[("1", 99), ("2", 99)]);
     let sheets = ["ash 30 elm 10", "ash 20 elm 21"].map(|it| sheet(parse_counts(it)));
-    let delegates =
-        allocate_national(rules.first_contest(), &results(&rules, &roster, &sheets)).unwrap();
+    let delegates = delegates_without_decisions(&rules, &results(&rules, &roster, &sheets));
     let seats = ["ash", "elm"].map(|it| delegates.seats_of(&GroupId::parse(it).unwrap()).get());
     assert_eq!(seats, [12, 3]);
 }
@@ -374,20 +396,10 @@ fn all_sheets(rules: &SheetRules, limit: u64) -> Vec<Worksheet> {
 fn delegates_can_change_is_never_too_sure() {
     let settings = (
         (
-            any::<[bool; 4]>(),
-            prop::sample::select(
-                [
-                    [
-                        DelegateRounding::LargestFraction,
-                        DelegateRounding::UpFromTop,
-                    ],
-                    [
-                        DelegateRounding::MostVotes,
-                        DelegateRounding::MostVotesByPart,
-                    ],
-                ]
-                .concat(),
-            ),
+            any::<[bool; 5]>(),
+            // With three lines, only a high threshold is ever lowered.
+            prop::sample::select(vec![0_u64, 15, 45]),
+            prop::sample::select(DelegateRounding::ALL.to_vec()),
         ),
         1..9_u64,
         1..5_u64,
@@ -399,13 +411,16 @@ fn delegates_can_change_is_never_too_sure() {
         failure_persistence: None,
         ..Config::default()
     };
+    let decisions = withdrawals(&[GroupId::parse("ash").unwrap()]);
     let decided = std::cell::Cell::new(0);
-    proptest!(config, |((([has_districts, has_threshold, has_takes_all, has_never], rounding), seats, limit, votes) in settings)| {
+    proptest!(config, |((([has_districts, has_takes_all, lowers, passes_on, has_never], percent, rounding), seats, limit, votes) in settings)| {
         let lines = [
             has_districts.then(|| "delegates district 1 2|delegates district 2 3".to_owned()),
             Some(format!("delegates at-large {seats}")),
-            has_threshold.then(|| "delegates qualify at-least 15/100".to_owned()),
+            (percent > 0).then(|| format!("delegates qualify at-least {percent}/100")),
             has_takes_all.then(|| "delegates all more-than 1/2".to_owned()),
+            (lowers && percent > 0).then(|| "delegates otherwise half-of-leader".to_owned()),
+            passes_on.then(|| "delegates withdrawn passed-on".to_owned()),
             Some(format!("delegates rounding {rounding}")),
             has_never.then(|| "line elm never".to_owned()),
         ];
@@ -414,11 +429,11 @@ fn delegates_can_change_is_never_too_sure() {
         let fixed: Vec<Worksheet> = votes.chunks(3).map(|it| Worksheet::new(rules.cells().zip(it.to_vec()), Vec::new())).collect();
         let now = results(&rules, &roster, &fixed);
         let open = UnitInput { unit: roster.units().last().unwrap(), worksheet: None, open_reason: None };
-        if !delegates_can_change((rules.first_contest(), &roster), &now, &[open]) {
+        if !delegates_can_change((rules.first_contest(), &roster), &now, &decisions, &[open]) {
             decided.set(decided.get() + 1);
             for late in all_sheets(&rules, limit) {
                 let later = results(&rules, &roster, &[fixed.clone(), vec![late]].concat());
-                prop_assert_eq!(allocate_national(rules.first_contest(), &later), allocate_national(rules.first_contest(), &now));
+                prop_assert_eq!(allocate_national(rules.first_contest(), &later, &decisions), allocate_national(rules.first_contest(), &now, &decisions));
             }
         }
     });
@@ -432,10 +447,10 @@ fn delegates_can_change_is_never_too_sure() {
 fn delegates_can_change(
     contest: (&ContestRules, &Roster),
     results: &Results,
+    decisions: &PartyDecisions,
     units: &[UnitInput<'_>],
 ) -> bool {
-    let (rules, _) = contest;
-    let ranking = Ranking::of(rules, &results.statewide, &[]);
+    let ranking = Ranking::of_contest(contest, results, decisions, std::iter::empty());
     let answer =
         lead_and_delegates_can_change(contest, (&ranking, results), units, &BTreeMap::new());
     let (_, can_change_delegates) = answer.unwrap();
@@ -455,6 +470,7 @@ fn delegates_can_change_ignores_a_line_without_votes_that_cannot_win_one() {
     assert!(!delegates_can_change(
         (rules.first_contest(), &roster),
         &now,
+        &PartyDecisions::default(),
         &[open]
     ));
 }

@@ -1,8 +1,8 @@
 //! Seats, marks, thresholds and split contests. The pages and the second verifier are tested with the same `methods.json`.
 
 use caucus::{
-    Basis, ContestId, Decision, ElectionRules, OpenReason, Outlook, Ranking, Results, Roster, Seat,
-    Standing, Unit, UnitInput, Worksheet, findings, outlook,
+    Basis, ContestId, Decision, ElectionRules, OpenReason, Outlook, PartyDecisions, Ranking,
+    Results, Roster, Seat, Standing, Unit, UnitInput, Worksheet, findings, outlook,
 };
 use serde_json::Value;
 
@@ -159,6 +159,7 @@ impl Poll {
             &self.roster,
             units,
             &std::collections::BTreeMap::new(),
+            &PartyDecisions::default(),
         )
         .unwrap()
         .remove(0)

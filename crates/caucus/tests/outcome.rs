@@ -3,8 +3,8 @@
 use std::collections::BTreeSet;
 
 use caucus::{
-    Basis, ContestRules, Decision, ElectionRules, GroupId, OpenReason, Ranking, Results, Roster,
-    SheetRules, Standing, UnitInput, Winners, Worksheet, outlook, with_full_stops,
+    Basis, ContestRules, Decision, ElectionRules, GroupId, OpenReason, PartyDecisions, Ranking,
+    Results, Roster, SheetRules, Standing, UnitInput, Winners, Worksheet, outlook, with_full_stops,
 };
 use proptest::prelude::*;
 use proptest::test_runner::{Config, RngSeed};
@@ -141,7 +141,7 @@ proptest! {
             worksheet: sheet.as_ref(),
             open_reason: open,
         });
-        let outlook = outlook(rules.first_contest(), &roster, units, &std::collections::BTreeMap::new()).unwrap().remove(0);
+        let outlook = outlook(rules.first_contest(), &roster, units, &std::collections::BTreeMap::new(), &PartyDecisions::default()).unwrap().remove(0);
         let outcomes = completions(rules.first_contest(), certain_sums.clone(), voters[0] + voters[1]).into_iter();
         let now = ranking(rules.first_contest(), &add_numbers(&certain_sums, &open), &[]).winners();
         let can_change = voters[0] == 0 || outcomes.into_iter().any(|it| ranking(rules.first_contest(), &it, &[]).winners() != now);
@@ -320,9 +320,9 @@ fn words_before_a_certification_name_a_partial_count_and_a_seat_that_a_correctio
     );
     let whole = rules("seats 2\n", race);
     let withdrawn = [GroupId::parse("elm").unwrap()];
-    let words = with_full_stops(
-        ranking(whole.first_contest(), votes, &withdrawn).correction_sentences(&[]),
-    );
+    let certified = ranking(whole.first_contest(), votes, &[]);
+    let corrected = ranking(whole.first_contest(), votes, &withdrawn);
+    let words = with_full_stops(corrected.correction_sentences(&certified, &[]));
     assert!(
         words.ends_with("The party must settle who is elected instead."),
         "{words}"

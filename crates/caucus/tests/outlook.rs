@@ -8,8 +8,9 @@
 
 use caucus::{
     Alignments, Award, Basis, Cell, ColumnId, County, Decision, Delegates, ElectionRules, GroupId,
-    OpenReason, Outlook, OutlookArea, People, Reported, Results, Roster, Score, SheetRules,
-    Standing, TieKind, Unit, UnitInput, UnitKind, Worksheet, award, delegates_to_elect, outlook,
+    OpenReason, Outlook, OutlookArea, PartyDecisions, People, Reported, Results, Roster, Score,
+    SheetRules, Standing, TieKind, Unit, UnitInput, UnitKind, Worksheet, award, delegates_to_elect,
+    outlook,
 };
 use proptest::prelude::*;
 
@@ -233,7 +234,7 @@ proptest! {
     #[test]
     fn no_answer_overturns_what_is_decided(cases in night(), seed in any::<u64>()) {
         let rules = ElectionRules::iowa_2020();
-        let outlooks = outlook(rules.first_contest(), &roster(&cases), unit_inputs(&cases), &std::collections::BTreeMap::new()).unwrap();
+        let outlooks = outlook(rules.first_contest(), &roster(&cases), unit_inputs(&cases), &std::collections::BTreeMap::new(), &PartyDecisions::default()).unwrap();
         let mut state = seed;
         for _ in 0..8 {
             let answers = random_answers(&rules, &cases, |limit| {
@@ -259,7 +260,7 @@ proptest! {
     #[test]
     fn a_question_is_counted_once(cases in night()) {
         let rules = ElectionRules::iowa_2020();
-        for one in outlook(rules.first_contest(), &roster(&cases), unit_inputs(&cases), &std::collections::BTreeMap::new()).unwrap() {
+        for one in outlook(rules.first_contest(), &roster(&cases), unit_inputs(&cases), &std::collections::BTreeMap::new(), &PartyDecisions::default()).unwrap() {
             let mut pools = std::collections::BTreeSet::new();
             let counted = one.questions.iter().filter(|question| {
                 question.pool.as_ref().is_none_or(|pool| pools.insert(pool.clone()))
@@ -288,6 +289,7 @@ fn statewide(cases: &[UnitCase]) -> Outlook {
         &roster(cases),
         unit_inputs(cases),
         &std::collections::BTreeMap::new(),
+        &PartyDecisions::default(),
     )
     .unwrap()
     .remove(0)
@@ -372,6 +374,7 @@ fn a_dispute_that_lowers_either_of_two_tied_groups_can_end_the_tie() {
             &roster(&night),
             unit_inputs(&night),
             &claims,
+            &PartyDecisions::default(),
         )
         .unwrap();
         assert_eq!(outlooks[0].can_change, can_change, "{lowest:?}");

@@ -10,9 +10,12 @@
 mod acts;
 mod checks;
 mod contests;
+mod delegates;
+mod figures;
 mod night;
 mod one_act;
 mod outputs;
+mod rulings;
 mod settled;
 mod variants;
 

@@ -239,7 +239,11 @@ export function decidedDelegates(
   const highest = sumsOf(night, part, [...sound, ...raised]);
   const mixed = (sums: Sums, other: Sums, line: number): DividedPart[] =>
     divided((district) => sums(district).map((row, at) => (at === line ? (other(district)[at] ?? row) : row)));
-  const others = part.groups.flatMap((_, at) => [mixed(counted, trusted, at), mixed(trusted, highest, at)]);
+  const others = part.groups.flatMap((_, at) => [
+    mixed(counted, trusted, at),
+    mixed(counted, highest, at),
+    mixed(trusted, highest, at),
+  ]);
   others.push(divided(trusted));
   return all.map((one, at) => others.reduce((kept, other) => withCommonSeats(kept, other[at] ?? kept), one));
 }

@@ -10,6 +10,7 @@ use receipt::{Leaf, LeafKind};
 use tlog::{LeafHash, LeafIndex, b64, sha256};
 
 use super::night::RandomNight;
+use super::rulings;
 use crate::common::election::{photograph, voucher};
 
 const PUBLISHERS: &str = "publisher1 publisher2";
@@ -89,6 +90,8 @@ pub(super) enum NightAct {
     /// It closes the night first if the totals in the log are not current.
     Certify,
     Rename,
+    /// The party answers a question, or one that the figures do not raise.
+    Ruling,
 }
 
 impl NightAct {
@@ -144,6 +147,7 @@ impl NightAct {
             LeafKind::Vouchers => &[Self::Vouchers],
             LeafKind::Close => &[Certify, Certify, Certify, Certify, Certify],
             LeafKind::Amend => &[Self::Rename, Self::Rename, Self::MoveUnit],
+            LeafKind::Ruling => &[Self::Ruling, Self::Ruling],
             // The nodes derive them.
             LeafKind::Totals => &[],
         }
@@ -546,6 +550,7 @@ impl NightAct {
                     .map_or_else(String::new, |it| format!("{}.", it.0));
                 ("amend", format!("edit add {contest}pine Pine\n"), "A1 A2")
             }
+            Self::Ruling => ("ruling", rulings::draw(night)?, "A1 A2"),
             Self::MoveUnit => (
                 "amend",
                 format!("edit district {id} {}\n", 1 + night.random_below(2)),

@@ -2,25 +2,29 @@
 
 use std::collections::BTreeMap;
 
-use caucus::{Basis, Cell, Ranking, Results, Standing, UnitId, Winners, Worksheet};
+use caucus::{Ranking, UnitId, Winners};
 use ledger::{Memory as State, RosterStatus, View};
 use receipt::Leaf;
-use results::{Summary, Visibility};
+use results::ContestResult;
 use serde_json::{Value, json};
 use tlog::LeafIndex;
 
+use super::delegates::{self, items};
+use super::figures::{Claim, ContestFigures, ranking_of_sheets};
 use super::night::RandomNight;
 use super::outputs::{self, Outputs};
 
 /// The states that a run counts, ascending.
-pub(super) const STATES: [&str; 8] = [
+pub(super) const STATES: [&str; 10] = [
     "certified",
     "changed outcome",
     "delegates in doubt",
     "final",
     "safe despite open records",
+    "settled by a ruling",
     "state",
     "statement",
+    "statement of delegates",
     "unchanged outcome",
 ];
 
@@ -28,8 +32,13 @@ pub(super) const STATES: [&str; 8] = [
 pub(super) enum Check {
     /// Page, JSON, press file and NIST's file have the same outcome.
     OutputsAgree,
+    /// They have the same table of delegates, and it adds up to their totals.
     DelegatesAgree,
     StatementAgrees,
+    /// A delegate stands only if it is the candidate's with and without the sheets in doubt.
+    DoubtIsSound,
+    RulingSettlesQuestion,
+    RulingCorrectsNothing,
     /// Every later output names the outcome that was certified.
     CertifiedOutcomeStays,
     RecoveryEndsCertification,
@@ -46,17 +55,26 @@ pub(super) enum Check {
     RepeatIsNoRival,
 }
 
-/// The outcome of each contest at each certification, by the certification's leaf and time.
-#[derive(Default)]
-pub(super) struct CertifiedOutcomes(BTreeMap<(LeafIndex, u64), Vec<CertifiedContest>>);
+/// A certification's leaf and time.
+type CertificationKey = (LeafIndex, u64);
 
-struct CertifiedContest {
-    title: String,
-    winners: Winners,
-    names: Vec<String>,
+#[derive(Default)]
+pub(super) struct CertifiedOutcomes {
+    /// Those of each contest at each certification.
+    figures: BTreeMap<CertificationKey, Vec<ContestFigures>>,
+    /// The tables of delegates that statements have printed.
+    printed_parts: BTreeMap<StatementKey, Value>,
 }
 
-type Claim = (UnitId, Vec<(Cell, u64)>);
+/// While these stay and the result is certified, a contest's table of delegates must stay as it was printed.
+#[derive(Clone, PartialEq, Eq, PartialOrd, Ord)]
+struct StatementKey {
+    position: usize,
+    certification: Option<CertificationKey>,
+    recovery_step: u64,
+    ruling_count: usize,
+    doubtful_units: Vec<UnitId>,
+}
 
 impl CertifiedOutcomes {
     /// The checks that fail, each with what it has seen.
@@ -77,11 +95,12 @@ impl CertifiedOutcomes {
         let mut expect_equal = |check, one: Value, other: Value| {
             failures.extend((one != other).then(|| (check, format!("{one} is not {other}"))));
         };
-        let certification = view
-            .certification()
-            .unwrap()
-            .map(|it| (it.leaf, it.signed_at.get()));
-        let mut printed = Vec::new();
+        let certification = view.certification().unwrap();
+        let completes_certification = certification.is_some_and(|it| !it.has_changed_since)
+            && matches!(night.newest_note, Some((Leaf::Ruling(_), _)));
+        let printed = completes_certification.then(|| outputs::statement(&view));
+        let mut printed = printed.unwrap_or_default();
+        let certification = certification.map(|it| (it.leaf, it.signed_at.get()));
         if let Some((Leaf::Close(close), signing_step)) = &night.newest_note
             && close.certified_totals().is_some()
         {
@@ -93,8 +112,8 @@ impl CertifiedOutcomes {
                 json!(false),
             );
             let new_certification = certification.filter(|_| !is_of_lost_log);
-            self.0
-                .extend(new_certification.map(|it| (it, certified_now(&view))));
+            self.figures
+                .extend(new_certification.map(|it| (it, ContestFigures::read_all(&view))));
             printed = outputs::statement(&view);
         }
         let records = view.contrary_records().unwrap().into_iter();
@@ -102,7 +121,7 @@ impl CertifiedOutcomes {
             .filter(|it| it.settled_by.is_none())
             .map(|it| (it.unit.id, it.cells));
         let claims: Vec<Claim> = claims.collect();
-        let certified_contests = certification.and_then(|it| self.0.get(&it));
+        let certified_contests = certification.and_then(|it| self.figures.get(&it));
         for (position, (contest, it)) in view
             .contest_views()
             .unwrap()
@@ -120,19 +139,39 @@ impl CertifiedOutcomes {
             count_state("final", outcome["is_final"] == true);
             count_state(
                 "delegates in doubt",
-                outcome["text"]
-                    .as_str()
-                    .unwrap()
-                    .contains("No delegates yet"),
+                items(&it.page["delegates"]).any(|part| part["being_checked"] != 0),
             );
+            count_state("settled by a ruling", is_settled_by_ruling(&it.contest));
             for (check, one, other) in compared_pairs(it) {
                 expect_equal(check, one, other);
             }
+            let is_sound = delegates::is_doubt_sound(contest, &it.contest);
+            expect_equal(Check::DoubtIsSound, json!(is_sound), json!(true));
+            let is_ignored = is_ruling_ignored(night, &it.contest);
+            expect_equal(
+                Check::RulingSettlesQuestion,
+                json!(is_ignored),
+                json!(false),
+            );
+            let statement_key = StatementKey {
+                position,
+                certification,
+                recovery_step: night.recovery_step,
+                ruling_count: it.contest.decisions.rulings.len(),
+                doubtful_units: it
+                    .contest
+                    .doubtful_units()
+                    .map(|it| it.id.clone())
+                    .collect(),
+            };
             if let Some(printed) = printed
                 .get(position)
                 .filter(|_| outcome_stage == "certified" && !title.is_empty())
             {
                 count_state("statement", true);
+                count_state("statement of delegates", !printed.delegate_parts.is_empty());
+                self.printed_parts
+                    .insert(statement_key.clone(), json!(printed.delegate_parts));
                 expect_equal(Check::StatementAgrees, json!(printed.title), json!(title));
                 for row in &printed.rows {
                     let group = groups
@@ -156,17 +195,19 @@ impl CertifiedOutcomes {
                     );
                 }
             }
-            let ranking = Summary::read(contest, Visibility::Released)
-                .unwrap()
-                .unwrap()
-                .ranking()
-                .unwrap();
+            let printed_parts = self.printed_parts.get(&statement_key);
+            if let Some(parts) = printed_parts.filter(|_| outcome_stage == "certified") {
+                let on_page = delegates::parts_as_printed(&it.page);
+                expect_equal(Check::StatementAgrees, parts.clone(), on_page);
+            }
             if let Some(certified) = certified_contests
                 .map(|it| &it[position])
                 .filter(|_| outcome_stage != "counting" && !title.is_empty())
             {
-                let is_current = (&certified.winners, &certified.names)
-                    == (&ranking.winners(), &seated_names(&ranking));
+                let ranking = it.contest.ranking().unwrap();
+                let certified = certified.ranking(&it.contest.decisions.rulings);
+                let is_current = certified.winners() == ranking.winners()
+                    && seated_names(&certified) == seated_names(ranking);
                 count_state(
                     if is_current {
                         "unchanged outcome"
@@ -182,6 +223,7 @@ impl CertifiedOutcomes {
                     json!([!is_current, title]),
                 );
                 if !is_current {
+                    let certified_title = certified.certified_title(ranking)[0].to_string();
                     let announced = json!([
                         title,
                         outcome["elected"],
@@ -191,7 +233,7 @@ impl CertifiedOutcomes {
                     expect_equal(
                         Check::CertifiedOutcomeStays,
                         announced,
-                        json!([certified.title, [], null, false]),
+                        json!([certified_title, [], null, false]),
                     );
                 }
             }
@@ -240,10 +282,11 @@ fn compared_pairs(it: &Outputs) -> Vec<(Check, Value, Value)> {
         .iter()
         .filter_map(Value::as_str)
         .collect();
+    let total_row = &it.press_rows[0];
     let in_press = json!([
-        it.press_total_row["Outcome"],
-        it.press_total_row["Elected"],
-        it.press_total_row["Final"] == "Yes"
+        total_row["Outcome"],
+        total_row["Elected"],
+        total_row["Final"] == "Yes"
     ]);
     let mut pairs = vec![(
         Check::OutputsAgree,
@@ -273,7 +316,7 @@ fn compared_pairs(it: &Outputs) -> Vec<(Check, Value, Value)> {
             .flatten();
         let rows = rows.filter(|row| row["group"] == group["id"]);
         let in_json: u64 = rows.map(|row| row["delegates"].as_u64().unwrap()).sum();
-        let in_press = it.press_total_row.get(&format!(
+        let in_press = total_row.get(&format!(
             "{}, National delegates",
             group["name"].as_str().unwrap()
         ));
@@ -284,18 +327,27 @@ fn compared_pairs(it: &Outputs) -> Vec<(Check, Value, Value)> {
             json!([group["national"], group["national"]]),
         ));
     }
+    pairs.extend(delegates::table_pairs(it));
     pairs
 }
 
-fn certified_now(view: &View<'_, State>) -> Vec<CertifiedContest> {
-    let summaries = Summary::of_contests(view, Visibility::Everything).unwrap();
-    let rankings = summaries.iter().map(|it| it.ranking().unwrap());
-    let certified = rankings.map(|it| CertifiedContest {
-        title: it.certified_title()[0].to_string(),
-        winners: it.winners(),
-        names: seated_names(&it),
-    });
-    certified.collect()
+/// Whether the newest act is a ruling in this contest whose question is still open.
+fn is_ruling_ignored(night: &RandomNight, contest: &ContestResult) -> bool {
+    let Some((Leaf::Ruling(leaf), _)) = &night.newest_note else {
+        return false;
+    };
+    let questions = contest.ranking().map_or_default(Ranking::party_questions);
+    leaf.contest == contest.id()
+        && contest.progress.unpublished == 0
+        && questions.contains(&leaf.ruling.question())
+}
+
+fn is_settled_by_ruling(contest: &ContestResult) -> bool {
+    let has_rulings = !contest.decisions.rulings.is_empty();
+    let ranking = contest.ranking().filter(|_| has_rulings);
+    let sentences = ranking.map_or_default(Ranking::final_sentences);
+    let mut kinds = sentences.iter().map(|it| it.kind);
+    kinds.any(|it| ["national_ruled", "tie_broken"].contains(&it))
 }
 
 /// The names of those who have a seat or a delegate.
@@ -303,9 +355,7 @@ fn seated_names(ranking: &Ranking) -> Vec<String> {
     let delegates = ranking.delegates();
     let is_in_doubt = ranking.winners().is_in_doubt;
     let lines = ranking.lines().iter().filter(|line| {
-        let has_delegate = delegates
-            .as_ref()
-            .is_some_and(|it| it.seats_of(&line.group).get() > 0);
+        let has_delegate = delegates.is_some_and(|it| it.seats_of(&line.group).get() > 0);
         !is_in_doubt && (has_delegate || ["in", "tied"].contains(&line.seat.as_str()))
     });
     let mut names: Vec<String> = lines.map(|it| it.name.clone()).collect();
@@ -315,32 +365,5 @@ fn seated_names(ranking: &Ranking) -> Vec<String> {
 
 /// The outcome if these claims were right, from the sheets alone.
 fn winners_with(view: &View<'_, State>, claims: &[&Claim]) -> Winners {
-    let rules = view.rules().unwrap().unwrap();
-    let whole_view = view.of_contest(None);
-    let roster = whole_view.roster().unwrap().unwrap();
-    let units = ["A", "B", "C", "D", "E"].into_iter();
-    let units = units.filter_map(|id| whole_view.unit(&id.parse().unwrap()).unwrap());
-    let sheets = units.filter_map(|it| {
-        let own_claims = claims.iter().filter(|(id, _)| *id == it.unit.id);
-        let sheet = it
-            .worksheet
-            .unwrap_or_else(|| Worksheet::new([], Vec::new()));
-        let sheet = sheet.with(own_claims.flat_map(|(_, cells)| cells.clone()));
-        let sheet = sheet
-            .of_contest(&rules)
-            .filter(|it| !it.cells().is_empty())?;
-        Some((it.unit, sheet.with_missing_groups(&rules)))
-    });
-    let sheets: Vec<_> = sheets.collect();
-    let sheets = sheets
-        .iter()
-        .map(|(unit, sheet)| (unit, sheet, Standing::ReportedOnce));
-    let results = Results::of(Basis::Reported, &rules, &roster, sheets).unwrap();
-    let ranking = Ranking::of_contest(
-        (rules.first_contest(), &roster),
-        &results,
-        &[],
-        std::iter::empty(),
-    );
-    ranking.winners()
+    ranking_of_sheets(view, claims, |_| true).winners()
 }

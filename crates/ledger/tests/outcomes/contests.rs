@@ -76,6 +76,18 @@ unit C precinct C2 2 Depot
 unit D precinct C2 1 Hall
 ";
 
+/// Turns the rule with a winner's share into the Democratic one. The rule among several contests gets the same clauses,
+/// with a threshold that is often lowered.
+fn with_democratic_clauses(rules: &str) -> String {
+    let clauses = "delegates otherwise half-of-leader\ndelegates withdrawn passed-on\n";
+    let high_threshold = format!("delegates at-large 5\ndelegates qualify at-least 3/5\n{clauses}");
+    let with_leaders = "delegates at-large 4\ndelegates leaders 2\n";
+    rules
+        .replace("delegates all more-than 1/2\n", clauses)
+        .replace("delegates at-large 4\n", with_leaders)
+        .replace("delegates at-large 5\n", &high_threshold)
+}
+
 /// Each kind as release 1.3 made it, with the safeguards of release 1.2, and without any. The kinds that
 /// release 1.2 lacks come last.
 #[expect(clippy::too_many_lines, reason = "a table of cases")]
@@ -168,7 +180,7 @@ pub(super) fn elections() -> Vec<Election> {
         ["", "embargo\n"].map(|embargo| {
             election((
                 &&*format!("{embargo}safeguards\nlevel 5\n"),
-                &(rules.clone(), &roster),
+                &(with_democratic_clauses(rules), &roster),
             ))
         })
     });

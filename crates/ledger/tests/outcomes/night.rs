@@ -8,8 +8,8 @@ use tlog::{Hash, LeafIndex, Origin, SignedNote, UnixSeconds, sha256};
 
 use super::acts::NightAct;
 use super::checks::Check;
-use super::one_act;
 use super::settled::Entry;
+use super::{one_act, rulings};
 use crate::common::election::{Election, node_line};
 
 pub(super) struct RandomNight {
@@ -98,7 +98,13 @@ impl RandomNight {
             ],
             &[NightAct::AddGroup],
         ];
-        self.choose(&sequences).unwrap().to_vec()
+        let mut acts = self.choose(&sequences).unwrap().to_vec();
+        // The drawn acts seldom have a withdrawal, and few elections have the clause on it.
+        let rule = self.election.rules.first_contest().national_rule();
+        if rule.is_some_and(|it| it.passes_on_withdrawn) && self.random_below(2) == 0 {
+            acts.push(NightAct::Withdraw);
+        }
+        acts
     }
 
     pub(super) fn check_newest_act(&mut self) -> Vec<(Check, String)> {
@@ -142,7 +148,7 @@ impl RandomNight {
 
     /// Plays this act or a drawn one. Returns its note, if it was recorded.
     pub(super) fn play(&mut self, act: Option<NightAct>) -> Option<SignedNote> {
-        let act = act.or_else(|| self.choose(&NightAct::all())).unwrap();
+        let act = act.unwrap_or_else(|| self.draw_act());
         self.step += 1;
         if self.random_below(4) == 0 || matches!(self.newest_note, Some((Leaf::Close(_), _))) {
             self.copies.push(self.state.clone());
@@ -176,6 +182,16 @@ impl RandomNight {
         let unit = leaf.unit().map_or_default(|it| format!(" {it}"));
         self.act_descriptions.push(format!("{act:?}{unit}"));
         Some(note)
+    }
+
+    /// If a close leaves a question to the party, its ruling often follows.
+    fn draw_act(&mut self) -> NightAct {
+        let may_rule = matches!(self.newest_note, Some((Leaf::Close(_), _)))
+            && self.rule_level >= rulings::FIRST_LEVEL;
+        if may_rule && self.random_below(3) > 0 && !rulings::questions(self).is_empty() {
+            return NightAct::Ruling;
+        }
+        self.choose(&NightAct::all()).unwrap()
     }
 
     fn sign(&mut self, act: NightAct) -> Option<SignedNote> {

@@ -22,6 +22,7 @@ pub(super) fn check(
     level: u32,
 ) -> Vec<(Check, String)> {
     let mut failures = check_settlements(after, log);
+    failures.extend(check_ruling(act, before, after));
     let is_new_election = after.rules().unwrap().unwrap().rule_level() >= 5;
     let roster = after.roster().unwrap().unwrap();
     for id in UNITS.map(|it| it.parse().unwrap()) {
@@ -72,6 +73,16 @@ pub(super) fn check(
         failures.extend(failed_check.map(|check| (check, format!("precinct {id}"))));
     }
     failures
+}
+
+fn check_ruling(
+    act: &Leaf,
+    before: &View<'_, Memory>,
+    after: &View<'_, Memory>,
+) -> Option<(Check, String)> {
+    let is_changed = matches!(act, Leaf::Ruling(_))
+        && before.certification().unwrap() != after.certification().unwrap();
+    is_changed.then(|| (Check::RulingCorrectsNothing, "the certification".to_owned()))
 }
 
 /// Whether the act confirms figures that rest on a call, or lets them outrank a signed report.

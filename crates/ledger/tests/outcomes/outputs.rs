@@ -1,6 +1,7 @@
 //! Reads what each output says about a contest's outcome.
 
 use std::collections::BTreeMap;
+use std::sync::Arc;
 
 use jiff::tz::TimeZone;
 use ledger::{Memory, View};
@@ -8,14 +9,19 @@ use print::pdf::Paper;
 use print::pdf::statement::{Block, Column};
 use print::statement::{CoveredLog, Document};
 use results::page::{Colours, Totals};
-use results::{Download, Format, Issuer, Moment, Publication, PublicationInfo};
-use serde_json::Value;
+use results::{
+    ContestResult, Download, ElectionResult, Format, Issuer, Moment, Publication, PublicationInfo,
+    Visibility,
+};
+use serde_json::{Value, json};
 
 pub(super) struct Outputs {
+    /// The released result, from which the page is made.
+    pub(super) contest: Arc<ContestResult>,
     pub(super) json: Value,
     pub(super) page: Value,
-    /// The row of the total, by heading.
-    pub(super) press_total_row: BTreeMap<String, String>,
+    /// Each row by heading. The first is the total.
+    pub(super) press_rows: Vec<BTreeMap<String, String>>,
     /// The names of the winners in NIST's file.
     pub(super) nist_winners: Vec<String>,
 }
@@ -26,6 +32,8 @@ pub(super) struct PrintedContest {
     pub(super) title: String,
     /// The table of the totals: each row by heading, and its name under the empty heading.
     pub(super) rows: Vec<BTreeMap<String, String>>,
+    /// For each part of the delegates: its heading, the cells of its rows, and its notes.
+    pub(super) delegate_parts: Vec<Value>,
 }
 
 pub(super) fn read(view: &View<'_, Memory>) -> Vec<Outputs> {
@@ -33,7 +41,12 @@ pub(super) fn read(view: &View<'_, Memory>) -> Vec<Outputs> {
     let parsed = |format, it: &Publication| -> Value {
         serde_json::from_slice(&write(Download::Data(format), it)).unwrap()
     };
+    // A node takes a contest out of the whole result. The files here read it alone, so the two ways are compared too.
+    let whole = ElectionResult::read(view, Visibility::Released);
+    let whole = whole.unwrap().unwrap();
     let read = |view: &View<'_, Memory>| {
+        let result = whole.of_contest(view.contest()).unwrap();
+        let contest = Arc::clone(result.contests().next().unwrap());
         let publication = Publication::of(view, publication_info()).unwrap().unwrap();
         let press = write(Download::Press, &publication);
         let nist = parsed(Format::Nist, &publication);
@@ -49,12 +62,12 @@ pub(super) fn read(view: &View<'_, Memory>) -> Vec<Outputs> {
                 .to_owned()
         });
         Outputs {
+            contest,
             json: parsed(Format::Json, &publication),
-            page: serde_json::to_value(Totals::read(view, &Colours::default()).unwrap()).unwrap(),
-            press_total_row: csv::Reader::from_reader(&*press)
+            page: serde_json::to_value(Totals::new(&result, &Colours::default())).unwrap(),
+            press_rows: csv::Reader::from_reader(&*press)
                 .deserialize()
-                .next()
-                .unwrap()
+                .collect::<Result<_, _>>()
                 .unwrap(),
             nist_winners: names.collect(),
         }
@@ -62,14 +75,16 @@ pub(super) fn read(view: &View<'_, Memory>) -> Vec<Outputs> {
     view.contest_views().unwrap().iter().map(read).collect()
 }
 
-/// The statement of a log that ends with its certification, one entry for each contest.
+/// The statement of a log that ends with its certification or a ruling after it, one entry for each contest.
 pub(super) fn statement(view: &View<'_, Memory>) -> Vec<PrintedContest> {
-    let covered = CoveredLog::read(view).unwrap();
+    let covered = CoveredLog::read(view).unwrap().unwrap();
     let zone = TimeZone::UTC;
     let document = Document::read(view, &covered, &zone).unwrap().unwrap();
     let mut titles = None;
     let mut tables = Vec::new();
-    for block in document.statement(Paper::Letter).unwrap().blocks {
+    let blocks = document.statement(Paper::Letter).unwrap().blocks;
+    let mut sections = delegate_sections(&blocks).into_iter();
+    for block in blocks {
         if let Block::LabelledRows(rows) = &block {
             // A second line counts the precincts without a report.
             let first_lines = rows.iter().map(|it| it.title.lines().take(1).collect());
@@ -91,9 +106,38 @@ pub(super) fn statement(view: &View<'_, Memory>) -> Vec<PrintedContest> {
         }
     }
     let contests = titles.unwrap().into_iter().zip(tables);
-    contests
-        .map(|(title, rows)| PrintedContest { title, rows })
-        .collect()
+    let contests = contests.zip(covered.result.contests());
+    let printed = contests.map(|((title, rows), contest)| {
+        let rule = contest.contest_rules.national_rule();
+        PrintedContest {
+            title,
+            rows,
+            delegate_parts: rule.map_or_default(|_| sections.next().unwrap()),
+        }
+    });
+    printed.collect()
+}
+
+/// The parts of the delegates, for each contest that has any.
+fn delegate_sections(blocks: &[Block]) -> Vec<Vec<Value>> {
+    let mut sections: Vec<Vec<Value>> = Vec::new();
+    for pair in blocks.windows(2) {
+        if matches!(&pair[0], Block::Heading(it) if it.starts_with("National delegates")) {
+            sections.push(Vec::new());
+        }
+        if let [
+            Block::TableWithBold { columns, rows },
+            Block::SmallPrint(notes),
+        ] = pair
+            && let [Column::Text(heading, _), .., Column::Numbers(quota), _] = columns.as_slice()
+            && quota == "Quota"
+        {
+            let rows: Vec<_> = rows.iter().map(|(_, cells)| cells).collect();
+            let section = sections.last_mut().unwrap();
+            section.push(json!([heading, rows, notes]));
+        }
+    }
+    sections
 }
 
 fn publication_info() -> PublicationInfo {
