@@ -127,8 +127,7 @@ function countEach(states) {
   return counts;
 }
 
-/** Data files keep the test line's own rows. */
-const isPrecinct = ({ level, within }) => level === "precinct" && within !== "canary";
+const isPrecinct = ({ level }) => level === "precinct";
 
 const progressOf = (precincts) =>
   countEach(precincts.map(({ published, standing }) => STATES_IN_FILES[published] ?? STATES_IN_FILES[standing]));

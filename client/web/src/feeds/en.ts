@@ -8,7 +8,7 @@ export const en = {
   aboutContests: (id: string) => `The files and addresses on this page have only the contest that you select; the NIST file has all. Programs add “contest=${id}” to each address. Without that they get the first contest.`,
   allContests: "All contests, each with its ID and its leader",
   press: "Download the results for Excel (CSV)",
-  aboutPress: "Candidates, counties and precincts by name. The first row has the total and the outcome, then come the counties, then the precincts. Filter the column “Level” before you add anything up.",
+  aboutPress: "Candidates, counties and precincts by name. The first row has the total and the outcome, then come the counties, the precincts, and any parts of the national delegates. Filter the column “Level” before you add anything up.",
   programs: "For programs",
   wide: "Download the table (CSV)",
   aboutWide: "One row for each precinct. Add up its rows for any total: it has no other sums.",
@@ -24,7 +24,7 @@ export const en = {
     ["published, standing, marks, findings", "Codes: see below."],
     ["seq", "1 for the first report, 2 for its first correction, and so on."],
     ["leaf, leaf_hash", "Where the report is in the public log, and its fingerprint."],
-    ["result_status, certified_at", "The last two columns. “unofficial”, “certified”, or “corrected” after it was certified; and when the first of two publishers signed."],
+    ["result_status, certified_at", "“unofficial”, “certified”, or “corrected” after it was certified; and when the first of two publishers signed."],
   ],
   awardColumns: [
     ["attendees", "People who signed in."],
@@ -54,7 +54,7 @@ export const en = {
   formatsTitle: "Other formats",
   formats: [
     ["One figure a row, with totals by county, district and state. Filter “level” and “basis” before you add anything up.", "/v1/exports/csv"],
-    ["JSON. Here and in the file above, “outcome” says who has won. The fields “precincts_…” leave out the test line; “units” counts it.", "/v1/exports/json"],
+    ["JSON. Here and in the file above, “outcome” says who has won.", "/v1/exports/json"],
     ["NIST 1500-100, the common data format for election results", "/v1/exports/nist"],
     ["Totals now, by county", "/v1/results"],
     ["Reports over time, and every correction with the figures before and after it", "/v1/timeline"],

@@ -10,7 +10,7 @@ export const es: Words = {
   aboutContests: (id) => `Los archivos y las direcciones de esta página tienen solo la contienda que elija; el archivo NIST las tiene todas. Los programas añaden «contest=${id}» a cada dirección. Sin eso reciben la primera contienda.`,
   allContests: "Todas las contiendas, cada una con su ID y quién va primero",
   press: "Descargar los resultados para Excel (CSV)",
-  aboutPress: "Candidatos, condados y precintos por su nombre. La primera fila tiene el total y el desenlace; siguen los condados y los precintos. Filtre la columna “Level” antes de sumar.",
+  aboutPress: "Candidatos, condados y precintos por su nombre. La primera fila tiene el total y el desenlace; siguen los condados, los precintos y, si las hay, las partes de los delegados nacionales. Filtre la columna “Level” antes de sumar.",
   programs: "Para programas",
   wide: "Descargar la tabla (CSV)",
   aboutWide: "Una fila por precinto. Para cualquier total, sume sus filas: no contiene otras sumas.",
@@ -26,7 +26,7 @@ export const es: Words = {
     ["published, standing, marks, findings", "Códigos: vea abajo."],
     ["seq", "1 para el primer reporte, 2 para su primera corrección, y así sucesivamente."],
     ["leaf, leaf_hash", "Dónde está el reporte en el registro público, y su huella."],
-    ["result_status, certified_at", "Las dos últimas columnas. «unofficial» (no oficial), «certified» (certificado) o «corrected» (corregido después de certificarse); y cuándo firmó el primero de dos editores."],
+    ["result_status, certified_at", "«unofficial» (no oficial), «certified» (certificado) o «corrected» (corregido después de certificarse); y cuándo firmó el primero de dos editores."],
   ],
   awardColumns: [
     ["attendees", "Personas que se registraron."],
@@ -56,7 +56,7 @@ export const es: Words = {
   formatsTitle: "Otros formatos",
   formats: [
     ["Una cifra por fila, con totales por condado, distrito y estado. Filtre «level» y «basis» antes de sumar.", "/v1/exports/csv"],
-    ["JSON. Aquí y en el archivo de arriba, «outcome» dice quién ganó. Los campos «precincts_…» omiten la línea de prueba; «units» la cuenta.", "/v1/exports/json"],
+    ["JSON. Aquí y en el archivo de arriba, «outcome» dice quién ganó.", "/v1/exports/json"],
     ["NIST 1500-100, el formato común de resultados electorales", "/v1/exports/nist"],
     ["Los totales de ahora, por condado", "/v1/results"],
     ["Los reportes por hora, y cada corrección con las cifras de antes y de después", "/v1/timeline"],

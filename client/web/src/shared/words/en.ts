@@ -119,6 +119,7 @@ export const en = {
   edit: {
     add: "Candidate added",
     withdraw: "Candidate withdrawn",
+    ruling: "Party’s ruling in favour of",
     group: "Candidate’s name",
     contest: "Contest’s name",
     county: "County’s name",

@@ -118,6 +118,7 @@ export const es: Words = {
   edit: {
     add: "Candidato añadido",
     withdraw: "Candidato retirado",
+    ruling: "Decisión del partido a favor de",
     group: "Nombre de candidato",
     contest: "Nombre de contienda",
     county: "Nombre de condado",
