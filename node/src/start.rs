@@ -209,7 +209,7 @@ impl RunningNode {
         }
     }
 
-    /// One line with its role, the members, how many units have reported, and any problems.
+    /// One line with its role, the members, how many precincts have reported, and any problems.
     pub fn summary(&self) -> BoxFuture<'_, String> {
         Box::pin(service_manager::summary(&self.core))
     }

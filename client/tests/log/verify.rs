@@ -84,11 +84,11 @@ fn a_night_in_files_is_the_night_in_memory() {
     assert_eq!(verified.root, view.root().unwrap());
     assert_eq!(
         verified.reported_units,
-        view.unit_counts().unwrap().reported
+        view.precinct_counts().unwrap().reported
     );
     assert_eq!(
         verified.units_under_review,
-        view.unit_counts().unwrap().held
+        view.precinct_counts().unwrap().held
     );
     let results = view.results(caucus::Basis::Reported).unwrap().unwrap();
     assert_eq!(verified.statewide, results.statewide);

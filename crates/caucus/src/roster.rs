@@ -281,6 +281,14 @@ impl Roster {
         self.units().filter(|unit| !self.is_test_line(unit))
     }
 
+    /// The units of the test line, ascending by id.
+    pub fn test_units(&self) -> impl Iterator<Item = &Unit> {
+        let counties = self.sections().filter(|it| self.is_test_county(it));
+        let ids: Vec<_> = counties.map(|it| &it.id).collect();
+        self.units()
+            .filter(move |unit| unit.section().is_some_and(|id| ids.contains(&id)))
+    }
+
     pub fn is_test_line(&self, unit: &Unit) -> bool {
         let county = unit.section().and_then(|id| self.section(id));
         county.is_some_and(|it| self.is_test_county(it))

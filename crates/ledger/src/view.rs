@@ -237,6 +237,26 @@ impl<'a, T: Tables> View<'a, T> {
         Ok(rows::UNIT_COUNTS.get(self.tables)?.unwrap_or_default())
     }
 
+    /// [`Self::unit_counts`] without the test line.
+    pub fn precinct_counts(&self) -> Result<UnitCounts, Fault> {
+        let mut counts = self.unit_counts()?;
+        let roster = self.shared_roster()?;
+        for unit in roster.iter().flat_map(|it| it.test_units()) {
+            let standing = self.standing(&unit.id)?;
+            let is_disputed =
+                counts.disputed > 0 && self.open_dispute_counts()?.contains_key(&unit.id);
+            for (count, is_counted) in [
+                (&mut counts.reported, standing != Standing::NotReported),
+                (&mut counts.verified, standing == Standing::Confirmed),
+                (&mut counts.held, standing == Standing::UnderReview),
+                (&mut counts.disputed, is_disputed),
+            ] {
+                *count = count.saturating_sub(is_counted.into());
+            }
+        }
+        Ok(counts)
+    }
+
     /// The sums of all heads that count on this basis. Those of a whole election with contests count only units.
     pub fn totals(&self, basis: Basis) -> Result<Totals, Fault> {
         totals::read_sums(self.tables, (self.contest, basis))

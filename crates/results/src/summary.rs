@@ -59,7 +59,7 @@ impl Summary {
         };
         let mut summary = Self {
             withdrawn: view.withdrawn_groups()?,
-            disputed_count: view.unit_counts()?.disputed,
+            disputed_count: view.precinct_counts()?.disputed,
             official: OfficialStatus::Unofficial,
             progress: Progress::default(),
             impossible_elsewhere: BTreeSet::new(),

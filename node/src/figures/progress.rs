@@ -1,6 +1,5 @@
-//! How many precincts have reported, and whether reports have stopped too early. The canary's unit is no precinct.
+//! How many precincts have reported, and whether reports have stopped too early. The test line is no precinct.
 
-use caucus::Standing;
 use ledger::{Fault, Tables, View};
 
 use crate::Core;
@@ -30,18 +29,15 @@ pub(crate) struct LastChange {
 impl Progress {
     pub(crate) fn read<T: Tables>(view: &View<'_, T>) -> Result<Self, Fault> {
         let roster = view.shared_roster()?;
-        let counts = view.unit_counts()?;
-        let mut units = roster.iter().flat_map(|roster| roster.units());
-        let canary = units.find(|unit| unit.id.is_canary());
-        let canary = canary.map(|unit| view.standing(&unit.id)).transpose()?;
-        let without_canary = |count: u64, is_counted: bool| count.saturating_sub(is_counted.into());
-        let total = roster.as_ref().map_or(0, |roster| roster.unit_count());
-        let has_reported = canary.is_some_and(|standing| standing != Standing::NotReported);
+        let counts = view.precinct_counts()?;
+        let total = roster.map_or(0, |it| {
+            it.unit_count().saturating_sub(it.test_units().count())
+        });
         Ok(Self {
-            total: without_canary(total.try_into().unwrap_or(u64::MAX), canary.is_some()),
-            reported: without_canary(counts.reported, has_reported),
-            verified: without_canary(counts.verified, canary == Some(Standing::Confirmed)),
-            held: without_canary(counts.held, canary == Some(Standing::UnderReview)),
+            total: total.try_into().unwrap_or(u64::MAX),
+            reported: counts.reported,
+            verified: counts.verified,
+            held: counts.held,
         })
     }
 

@@ -8,6 +8,7 @@ use files::printable;
 use sd_notify::NotifyState;
 
 use crate::Core;
+use crate::figures::progress::Progress;
 use crate::operations::readiness::{self, ReadinessCheck};
 use crate::orders::members::role_name;
 use crate::start::RunningNode;
@@ -97,17 +98,14 @@ fn notify(states: &[NotifyState<'_>]) {
     }
 }
 
-/// The node's role, its cluster's members, how many units have reported, and any problems.
+/// The node's role, its cluster's members, how many precincts have reported, and any problems.
 pub(super) async fn summary(core: &Arc<Core>) -> String {
     let status = core.replica.status();
     let members = status.members.nodes.values();
     let checks = readiness::checks(core);
-    let counts = core.read(|_, view| {
-        let roster = view.shared_roster()?;
-        let reported = view.unit_counts()?.reported;
-        Ok(roster.map(|it| (reported, u64::try_from(it.unit_count()).unwrap_or(u64::MAX))))
-    });
-    let reports = counts.await.ok().flatten();
+    let progress = core.read(|_, view| Progress::read(view)).await.ok();
+    let reports = progress.filter(|it| it.total > 0);
+    let reports = reports.map(|it| (it.reported, it.total));
     let members: Vec<&str> = members.map(|member| member.name.as_str()).collect();
     status_line(role_name(&status), &members, reports, &checks)
 }
@@ -124,7 +122,7 @@ fn status_line(
         parts.push(format!("members {}", members.join(", ")));
     }
     if let Some((reported, units)) = reports {
-        parts.push(format!("{reported} of {units} units have reported"));
+        parts.push(format!("{reported} of {units} precincts have reported"));
     }
     let problems: Vec<String> = checks.iter().filter_map(ReadinessCheck::failure).collect();
     let warnings: Vec<String> = checks.iter().filter_map(ReadinessCheck::warning).collect();
@@ -151,7 +149,7 @@ mod tests {
         let summary_line =
             |checks: &[ReadinessCheck]| status_line("leader", &["n1", "n2"], Some((3, 24)), checks);
         let check = |name, verdict| ReadinessCheck { name, verdict };
-        let prefix = "leader; members n1, n2; 3 of 24 units have reported";
+        let prefix = "leader; members n1, n2; 3 of 24 precincts have reported";
         assert_eq!(summary_line(&[]), format!("{prefix}; healthy"));
         let late = check(
             NodeCheck::Clock,

@@ -101,8 +101,10 @@ impl OutlookInput<'_> {
             None => !ranking.winners().tied.is_empty(),
         };
         let outcome = Decision::decided_if(!can_change && !is_tied);
+        let is_only_lead =
+            is_simple_plurality && national.is_none() && ranking.tie_ruling.is_none();
         Outlook {
-            outcome_decision: (!is_simple_plurality || national.is_some()).then_some(outcome),
+            outcome_decision: (!is_only_lead).then_some(outcome),
             can_change,
             ..outlook
         }

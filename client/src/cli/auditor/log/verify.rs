@@ -170,8 +170,6 @@ pub(in crate::cli) struct Verdict {
     sentences: Vec<String>,
     #[serde(skip_serializing_if = "Vec::is_empty")]
     contests: Vec<ContestJson>,
-    #[serde(skip)]
-    counts_test_line: bool,
     /// One table, or one for each contest below its name.
     #[serde(skip)]
     tables: Vec<String>,
@@ -216,21 +214,18 @@ impl Verdict {
             statewide: log.statewide.iter().map(|it| row_json(rules, it)).collect(),
             sentences: sentences(log, election, trust),
             contests,
-            counts_test_line: log.has_test_line_reported,
             tables,
         }
     }
 
     pub(in crate::cli) fn text(&self) -> String {
-        let remark = "; here the test line counts as a precinct";
         format!(
-            "{}\nroot hash {}\nsigned by {}\n{} precincts reported, {} under review{}\n{}",
+            "{}\nroot hash {}\nsigned by {}\n{} precincts reported, {} under review\n{}",
             self.sentences.join("\n"),
             self.root,
             self.signers.join(", "),
             self.units_reported,
             self.units_held,
-            if self.counts_test_line { remark } else { "" },
             self.tables.join("\n"),
         )
     }

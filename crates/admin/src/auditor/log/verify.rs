@@ -34,11 +34,8 @@ pub struct ValidLog {
     pub cosigners: Vec<(String, UnixSeconds)>,
     /// The manifest version whose policy it satisfies.
     pub manifest_version: u64,
-    /// Units with a current report.
+    /// Precincts with a current report. The test line is no precinct.
     pub reported_units: u64,
-    /// Whether `reported_units` includes the test line.
-    pub has_test_line_reported: bool,
-    /// Units under review.
     pub units_under_review: u64,
     /// The sums of the contest, as reported.
     pub statewide: Vec<ResultRow>,
@@ -167,13 +164,8 @@ fn verify_with<R>(
     let (tree, cosignatures) = cosigned_tree(folder, bundle, election)?;
     let state = replay(folder, bundle, election, &tree, history, |_| Ok(()))?;
     let view = View::new(&state);
-    let counts = view.unit_counts()?;
+    let counts = view.precinct_counts()?;
     let results = view.results_for_readers(Basis::Reported)?;
-    let roster = election.latest_version().roster();
-    let mut has_test_line_reported = false;
-    for unit in roster.units().filter(|unit| roster.is_test_line(unit)) {
-        has_test_line_reported |= view.head(&unit.id)?.is_some();
-    }
     let valid_log = ValidLog {
         size: tree.size(),
         root: view.root()?,
@@ -181,7 +173,6 @@ fn verify_with<R>(
         cosigners: cosignatures.cosigners,
         manifest_version: cosignatures.manifest_version,
         reported_units: counts.reported,
-        has_test_line_reported,
         units_under_review: counts.held,
         amendment_edits: view.edits()?,
         statewide: results.map_or_default(|results| results.statewide),
