@@ -120,10 +120,8 @@ impl Ranking {
 
     fn tie_ruling_sentence(&self) -> Option<Sentence> {
         let shares = &self.tie_ruling.as_ref()?.shares;
-        let lines = self
-            .lines()
-            .iter()
-            .filter(|it| shares.contains_key(&it.group));
+        let lines = self.lines().iter();
+        let lines = lines.filter(|it| shares.contains_key(&it.group));
         let names = self.join_names(lines.clone(), "and");
         let text = format!("The party has broken the tie for {names}");
         Some(Sentence::new("tie_broken", lines, String::new(), text))
@@ -142,24 +140,13 @@ impl Ranking {
         let is_filled = self.winners().elected.len() == usize::from(self.method().seats());
         !self.method().is_partial_count()
             && (is_filled || !self.elects_winners())
-            && !self.has_open_delegates()
-    }
-
-    /// Whether the party must decide who gets some of the national delegates.
-    pub fn has_open_delegates(&self) -> bool {
-        let mut allocations = self
-            .delegates()
-            .into_iter()
-            .flat_map(NationalDelegates::allocations);
-        allocations.any(|it| !it.questions.is_empty())
+            && self.allocations().all(|it| it.questions.is_empty())
     }
 
     /// Whether sheets that cannot be right decide a seat or a delegate.
     pub fn is_in_doubt(&self) -> bool {
-        let delegates = self
-            .delegates()
-            .map_or_default(NationalDelegates::seats_in_doubt);
-        !self.doubtful_units().is_empty() || delegates > Delegates::ZERO
+        !self.doubtful_units().is_empty()
+            || self.allocations().any(|it| it.in_doubt > Delegates::ZERO)
     }
 
     /// The words for certified figures: who is elected or what has passed, and what the party must still settle.

@@ -37,7 +37,6 @@ pub enum Award {
     },
     /// No group reached the threshold, so people have to realign.
     NobodyViable {
-        /// What a group needs.
         threshold: Threshold,
     },
     NoAttendees,
@@ -46,7 +45,6 @@ pub enum Award {
 /// A tie that people must settle (R7a).
 #[derive(Debug, Clone, PartialEq, Eq)]
 pub struct TieToBreak {
-    /// What it is about.
     pub kind: TieKind,
     /// The groups with equal claims, ascending: more than there are prizes.
     pub groups: Vec<GroupId>,

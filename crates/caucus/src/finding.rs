@@ -36,7 +36,6 @@ pub struct Finding {
 pub(crate) const NOT_RECORDED: &str = "not recorded on the sheet";
 
 impl Finding {
-    /// A finding with the cells that it is about and the figures that explain it.
     pub const fn new(code: FindingCode, cells: Vec<Cell>, detail: String) -> Self {
         Self {
             code,

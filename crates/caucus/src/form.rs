@@ -96,7 +96,6 @@ impl Form {
         &self.result
     }
 
-    /// Sums that must agree.
     pub fn checks(&self) -> &[Check] {
         &self.checks
     }
@@ -145,11 +144,8 @@ impl Sum {
 
 impl fmt::Display for Sum {
     fn fmt(&self, f: &mut fmt::Formatter<'_>) -> fmt::Result {
-        for (index, id) in self.0.iter().enumerate() {
-            let plus = if index == 0 { "" } else { " + " };
-            write!(f, "{plus}{id}")?;
-        }
-        Ok(())
+        let ids: Vec<&str> = self.0.iter().map(ColumnId::as_str).collect();
+        f.write_str(&ids.join(" + "))
     }
 }
 

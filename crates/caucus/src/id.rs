@@ -214,14 +214,6 @@ impl SubmissionId {
     }
 }
 
-impl FromStr for SubmissionId {
-    type Err = BadToken;
-
-    fn from_str(text: &str) -> Result<Self, BadToken> {
-        Self::parse(text)
-    }
-}
-
 impl UnitId {
     /// Whether this is the unit for which `tally canary` reports.
     pub fn is_canary(&self) -> bool {

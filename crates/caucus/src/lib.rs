@@ -126,8 +126,8 @@ pub use roster::{County, CountyWorth, NO_COUNTY, Roster, Unit, UnitKind};
 pub use rules::{
     AwardInputs, AwardRules, AwardVariant, Base, ContestHeading, ContestRules, DelegateRounding,
     DelegateRule, ElectionRules, Group, HalfRounding, MAX_ALL_GROUPS, MAX_CONTESTS, MAX_GROUPS,
-    MAX_SHEETS, Method, NationalRules, Pool, RequiredShare, Rounding, SatelliteStep, Share,
-    SheetRules, ViabilityRule, ViabilityStep,
+    MAX_SHEETS, Method, Pool, RequiredShare, Rounding, SatelliteStep, Share, SheetRules,
+    ViabilityRule, ViabilityStep,
 };
 pub use ruling::{Part, PartyDecisions, PartyQuestion, Ruling};
 pub use scale::{Scale, ScaledScore, ScaledWorth};
@@ -138,6 +138,6 @@ pub use sum_row::{Sign, SumRow, TotalsError};
 pub use telephone::Telephone;
 pub use tie::{BadTie, Chance, MAX_TIES, Tie, TieKind};
 pub use totals::{CountyTotal, PoolTotal, PoolWeight, PrecinctsTotal, Totals};
-pub use viability::{Threshold, Viability, threshold};
+pub use viability::{Threshold, threshold};
 pub use worked_example::explain_award;
 pub use worksheet::{Problem, RawRow, RawTie, RawWorksheet, Worksheet};

@@ -17,9 +17,7 @@ use crate::phrases::list_in_words;
 use crate::quantity::Delegates;
 use crate::results::{ResultRow, Results};
 use crate::roster::{Roster, Unit};
-use crate::rules::{
-    Base, ContestRules, DelegateRounding, DelegateRule, ElectionRules, RequiredShare,
-};
+use crate::rules::{ContestRules, DelegateRounding, DelegateRule, ElectionRules};
 use crate::ruling::{Part, PartyDecisions, PartyQuestion, Ruling};
 use crate::sde::Score;
 use crate::special_groups::LineKind;
@@ -88,7 +86,6 @@ impl NationalDelegates {
         Delegates::sum(self.allocations().map(|it| it.in_doubt))
     }
 
-    /// The seats that groups have.
     pub fn given_seats(&self) -> Delegates {
         Delegates::sum(self.allocations().map(Allocation::given_seats))
     }
@@ -201,16 +198,9 @@ pub(crate) struct Apportionment {
 impl ContestRules {
     /// How this count or caucus divides its national delegates.
     pub fn national_rule(&self) -> Option<DelegateRule> {
-        let from_award = self.national_rules().map(|it| DelegateRule {
-            districts: it.districts.clone(),
-            at_large: it.at_large,
-            party_leaders: it.party_leaders,
-            threshold: RequiredShare::new(true, it.threshold, Base::Votes),
-            ..DelegateRule::default()
-        });
         let ids = self.groups().iter().map(|it| it.id.clone());
         let never_winning = ids.filter(|id| self.line_kind(id) == LineKind::NeverWins);
-        from_award.or_else(|| {
+        self.national_rules().cloned().or_else(|| {
             Some(DelegateRule {
                 never_winning: never_winning.collect(),
                 ..self.delegate_rule_of_count()?.clone()

@@ -125,9 +125,7 @@ impl Decision {
 pub struct SwingByReason {
     /// Units under review, and pools with such a site.
     pub under_review: Score,
-    /// Units disputed.
     pub disputed: Score,
-    /// Units that have not reported.
     pub missing: Score,
     /// Games of chance that are not recorded.
     pub unrecorded_chance: Score,
@@ -141,7 +139,6 @@ pub struct Rival {
     pub margin: Score,
     /// How much of that the open questions can take, at most.
     pub swing_by_reason: SwingByReason,
-    /// Whether they can overturn it.
     pub decision: Decision,
 }
 

@@ -46,7 +46,6 @@ pub enum SiteExplanation {
         delegates: Reported,
         /// The earlier attendance of the pool.
         pool_attendees: People,
-        /// The current attendance of the pool.
         current_attendees: People,
     },
     /// The worth follows from another attendance than the first alignment's total.

@@ -6,7 +6,7 @@ use alloc::vec::Vec;
 
 use crate::ballots::BaseTerms;
 use crate::id::GroupId;
-use crate::national_delegates::{Apportionment, NationalDelegates, SeatsByAllocation};
+use crate::national_delegates::{Allocation, Apportionment, NationalDelegates, SeatsByAllocation};
 use crate::results::{ResultRow, Results};
 use crate::roster::{Roster, Unit};
 use crate::rules::{Base, ContestRules, Method, RequiredShare};
@@ -16,7 +16,7 @@ use crate::special_groups::LineKind;
 use crate::worksheet::Worksheet;
 
 /// The groups of one count in one area, the best first.
-#[derive(Debug, Clone, PartialEq, Eq)]
+#[derive(Debug, Clone, Default, PartialEq, Eq)]
 pub struct Ranking {
     // INVARIANT: the lines that can lead come first. Both parts descend by total, then follow the paper.
     lines: Vec<Line>,
@@ -107,9 +107,10 @@ pub struct Winners {
 }
 
 /// What the totals count.
-#[derive(Debug, Clone, Copy, PartialEq, Eq)]
+#[derive(Debug, Clone, Copy, Default, PartialEq, Eq)]
 pub(crate) enum Measure {
     Delegates,
+    #[default]
     Votes,
     Answers,
 }
@@ -176,6 +177,11 @@ impl Ranking {
         self.delegates.as_ref()
     }
 
+    pub(crate) fn allocations(&self) -> impl Iterator<Item = &Allocation> {
+        let delegates = self.delegates.iter();
+        delegates.flat_map(NationalDelegates::allocations)
+    }
+
     /// The national delegates by all sheets as they are. They show what an act moves while others are in doubt.
     pub fn counted_delegates(&self) -> Option<NationalDelegates> {
         self.apportionment.as_ref().map(Apportionment::delegates)
@@ -183,11 +189,7 @@ impl Ranking {
 
     /// The tie for the last seats and the delegates that no ruling has settled.
     pub fn party_questions(&self) -> Vec<PartyQuestion> {
-        let allocations = self
-            .delegates
-            .iter()
-            .flat_map(NationalDelegates::allocations);
-        let questions = allocations.flat_map(|it| it.questions.clone());
+        let questions = self.allocations().flat_map(|it| it.questions.clone());
         self.tie_for_seats().into_iter().chain(questions).collect()
     }
 
@@ -254,16 +256,7 @@ impl Ranking {
             has_abstentions_in_base: part.delegate_rule_of_count().is_none()
                 && base != Some(Base::Votes),
             measure,
-            doubtful_units: Vec::new(),
-            omits_reports: false,
-            method: Method::default(),
-            base: BaseTerms::default(),
-            base_name: String::new(),
-            yes_index: None,
-            apportionment: None,
-            delegates: None,
-            has_undecided_delegates: false,
-            tie_ruling: None,
+            ..Self::default()
         };
         ranking.assign_seats();
         ranking

@@ -115,13 +115,11 @@ refusals! {
     WrongElection {
         /// The election that this cluster records.
         expected: String,
-        /// What the note names.
         found: String,
     }, Invalid, "wrong_election",
         "the note is for `{found}`, this cluster records `{expected}`",
         "check the election folder: this one belongs to another night or to a rehearsal";
     UnknownUnit {
-        /// What the note names.
         unit: UnitId,
     }, Unfit, "unknown_unit",
         "there is no precinct `{unit}`",
@@ -135,9 +133,7 @@ refusals! {
         "the note is signed in a role that may not sign it",
         "have it signed by a person with the right role; headquarters can tell you who that is";
     TooFewSigners {
-        /// How many it needs.
         need: u32,
-        /// How many it has.
         got: u32,
     }, Unfit, "too_few_signers",
         "the note needs {need} different signers and has {got}",
@@ -175,7 +171,6 @@ refusals! {
     TooManyRecords, Unfit, "too_many",
         "this signer has sent too many records for the precinct, or a paper entry that differs from its report",
         "stop sending and call headquarters; if a sheet was mistyped, another operator types it, and reviewers decide";
-    /// The sheet does not list exactly the contest's groups.
     WrongGroups, Unfit, "wrong_groups",
         "the sheet does not list exactly the candidates of this precinct",
         "fetch the election's files again and give figures for every candidate, 0 for those without votes";
@@ -192,16 +187,13 @@ refusals! {
         "start the election with `tally cluster init` first";
     /// The manifest contradicts the one before it, or itself.
     BadManifest {
-        /// What does not fit.
         what: String,
     }, Unfit, "bad_manifest",
         "the manifest cannot apply: {what}",
         "let the authority make and sign the manifest again";
-    /// A file that the manifest names was not sent with it.
     MissingFile, Unfit, "missing_file",
         "a file that the manifest names is missing",
         "send the manifest together with all files it names";
-    /// A revocation would leave fewer than two registrars.
     FewRegistrars, Unfit, "few_registrars",
         "fewer than two registrars would be left",
         "enrol another registrar first";
@@ -209,7 +201,6 @@ refusals! {
     UnknownTarget, Unfit, "unknown_target",
         "what the note refers to is not recorded",
         "check what the note refers to against the log";
-    /// A successor manifest was not activated.
     NotActivated, Unfit, "not_activated",
         "the manifest is a successor that has not been activated",
         "have two administrators activate the manifest first";
@@ -221,13 +212,11 @@ refusals! {
     NotTakable, Unfit, "not_takable",
         "the record to take is neither another report of the precinct nor a complete second entry for it",
         "name another report of this precinct, or a second entry that has every figure";
-    /// A dispute was answered before.
     AlreadyAnswered, Unfit, "answered",
         "the dispute was answered before",
         "look at the answer; a new claim is a new dispute";
     /// An amendment does not fit the roster or the rules in force.
     BadAmendment {
-        /// What does not fit.
         what: String,
     }, Unfit, "bad_amendment",
         "the election cannot be changed like this: {what}",

@@ -39,7 +39,6 @@ pub struct RollEntry {
     pub kind: RollKind,
 }
 
-/// The content of a line: a key or a voucher.
 #[derive(Debug, Clone, PartialEq, Eq)]
 pub enum RollKind {
     Key {

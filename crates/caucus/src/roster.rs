@@ -336,10 +336,8 @@ impl Roster {
 
     /// The first satellite whose pool the rules do not have, if there is one.
     pub fn unit_without_pool(&self, rules: &SheetRules) -> Option<&Unit> {
-        self.units().find(|unit| match &unit.kind {
-            UnitKind::Precinct { .. } => false,
-            UnitKind::Satellite { pool } => rules.pool(pool).is_none(),
-        })
+        let is_unknown = |pool: &PoolId| rules.pool(pool).is_none();
+        self.units().find(|it| it.pool().is_some_and(is_unknown))
     }
 }
 
@@ -465,6 +463,13 @@ impl Unit {
         match &self.kind {
             UnitKind::Precinct { county, .. } => Some(county),
             UnitKind::Satellite { .. } => None,
+        }
+    }
+
+    pub const fn pool(&self) -> Option<&PoolId> {
+        match &self.kind {
+            UnitKind::Precinct { .. } => None,
+            UnitKind::Satellite { pool } => Some(pool),
         }
     }
 

@@ -23,10 +23,8 @@ mod sheet;
 mod write;
 
 use alloc::string::String;
-use alloc::vec::Vec;
 
-use crate::id::{DistrictId, GroupId};
-use crate::quantity::Delegates;
+use crate::id::GroupId;
 pub use award::{
     AwardInputs, AwardRules, AwardVariant, HalfRounding, Pool, Rounding, SatelliteStep, Share,
     ViabilityRule, ViabilityStep,
@@ -62,24 +60,12 @@ pub struct Group {
     pub name: String,
 }
 
-/// National delegates (R11).
-#[derive(Debug, Clone, PartialEq, Eq)]
-pub struct NationalRules {
-    /// Delegates by district, ascending by district.
-    pub districts: Vec<(DistrictId, Delegates)>,
-    pub at_large: Delegates,
-    /// Pledged party leaders and elected officials.
-    pub party_leaders: Delegates,
-    /// The share of state delegate equivalents a group needs to be given any.
-    pub threshold: Share,
-}
-
 #[cfg(test)]
 mod tests {
     use super::*;
     use crate::iowa::IOWA_2020;
     use crate::local_time::LocalTime;
-    use crate::quantity::People;
+    use crate::quantity::{Delegates, People};
     use crate::telephone::Telephone;
     use alloc::string::ToString;
 

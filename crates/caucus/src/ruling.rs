@@ -97,8 +97,8 @@ impl PartyQuestion {
 impl Ranking {
     /// Whether this ruling settles one of its questions.
     pub fn follows(&self, ruling: &Ruling) -> bool {
-        let mut parts = self.delegates().into_iter().flat_map(|it| &it.parts);
-        self.tie_ruling.as_ref() == Some(ruling) || parts.any(|(_, it)| it.rulings.contains(ruling))
+        let mut rulings = self.allocations().flat_map(|it| &it.rulings);
+        self.tie_ruling.as_ref() == Some(ruling) || rulings.any(|it| it == ruling)
     }
 }
 

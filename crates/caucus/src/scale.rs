@@ -9,6 +9,7 @@ use alloc::borrow::Cow;
 use alloc::vec::Vec;
 
 use num_bigint::{BigInt, BigUint};
+use num_rational::Ratio;
 use num_traits::{CheckedAdd, CheckedDiv, CheckedMul, CheckedSub, One};
 
 use crate::quantity::Delegates;
@@ -91,10 +92,6 @@ impl ScaledWorth {
 }
 
 impl ScaledScore {
-    pub fn is_zero(&self) -> bool {
-        self.0 == Natural::default()
-    }
-
     #[must_use]
     pub fn plus(&self, other: &Self) -> Self {
         let sum = self
@@ -111,12 +108,8 @@ impl ScaledScore {
         difference.map(Self)
     }
 
-    /// The numerator, big-endian without leading zeros. Zero has no bytes.
-    pub fn to_bytes(&self) -> Vec<u8> {
-        self.lend_bytes(<[u8]>::to_vec)
-    }
-
-    /// Lends [`ScaledScore::to_bytes`] to `take`. Up to 128 bits that needs no allocation.
+    /// Lends the numerator to `take`, big-endian without leading zeros. Zero has no bytes. Up to 128 bits that needs no
+    /// allocation.
     pub fn lend_bytes<T>(&self, take: impl FnOnce(&[u8]) -> T) -> T {
         let take_from = |bytes: &[u8], zero_bits: u32| {
             let zeros = usize::try_from(zero_bits.div_euclid(u8::BITS)).unwrap_or_default();
@@ -134,7 +127,7 @@ impl ScaledScore {
         }
     }
 
-    /// Reads [`ScaledScore::to_bytes`]; none for leading zeros.
+    /// Reads [`ScaledScore::lend_bytes`]; none for leading zeros.
     pub fn from_bytes(bytes: &[u8]) -> Option<Self> {
         if bytes.first() == Some(&0) {
             return None;
@@ -190,20 +183,10 @@ impl From<BigUint> for Natural {
 /// A county's ratio in lowest terms. A county without convention delegates is worth nothing; a roster file cannot
 /// contain one.
 fn reduced_ratio(county: &County) -> (u64, u64) {
-    let (state, convention) = county.worth_ratio();
-    let common = gcd(state, convention).max(1);
-    match (state.checked_div(common), convention.checked_div(common)) {
-        (Some(numer), Some(denom)) if denom > 0 => (numer, denom),
-        _ => (0, 1),
+    match county.worth_ratio() {
+        (_, 0) => (0, 1),
+        (state, convention) => Ratio::new(state, convention).into_raw(),
     }
-}
-
-fn gcd(mut one: u64, mut other: u64) -> u64 {
-    while let Some(remainder) = one.checked_rem(other) {
-        one = other;
-        other = remainder;
-    }
-    one
 }
 
 fn lcm(one: &BigUint, other: &BigUint) -> BigUint {
@@ -218,6 +201,12 @@ mod tests {
     use proptest::prelude::*;
 
     use super::*;
+
+    impl ScaledScore {
+        fn to_bytes(&self) -> Vec<u8> {
+            self.lend_bytes(<[u8]>::to_vec)
+        }
+    }
 
     fn county(convention: u64, state: u64) -> County {
         County::parse_line(&alloc::format!("county C {convention} {state} - C")).unwrap()
@@ -254,7 +243,7 @@ mod tests {
                 Some(scaled.clone())
             );
             assert_eq!(scaled.plus(&scaled).minus(&scaled), Some(scaled.clone()));
-            assert_eq!(scaled.is_zero(), number == 0);
+            assert_eq!(scaled == ScaledScore::default(), number == 0);
         }
         assert_eq!(ScaledScore::from_bytes(&[0, 1]), None);
         let one = ratio.times(Delegates::of_sum(1));

@@ -42,8 +42,8 @@ impl Score {
         delegates: Delegates,
         site_delegates: Delegates,
     ) -> Self {
-        Self::fraction([worth.get(), attendees.get()], [pool_attendees.get(), 1])
-            .times(delegates.get(), site_delegates.get())
+        let weight = u128::from(attendees.get()).saturating_mul(delegates.get().into());
+        Self::pool(worth, weight, pool_attendees, site_delegates)
     }
 
     /// The worth of a group in a pool: `worth * weight / (pool_attendees * site_delegates)`. `weight` is the sum of
@@ -111,11 +111,6 @@ impl Score {
             return Self(BigRational::from_integer(numerator));
         }
         Self(BigRational::new(numerator, denominator))
-    }
-
-    fn times(&self, numer: u64, denom: u64) -> Self {
-        let factor = Self::fraction([numer, 1], [denom, 1]);
-        Self(product(&self.0, &factor.0))
     }
 
     #[must_use]

@@ -265,9 +265,4 @@ impl Totals {
         }
         Ok(())
     }
-
-    pub fn unit_count(&self) -> u64 {
-        let pools = self.pools.values().map(|pool| pool.unit_count);
-        pools.fold(self.precincts.unit_count, u64::saturating_add)
-    }
 }

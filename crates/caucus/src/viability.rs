@@ -18,15 +18,6 @@ pub enum Threshold {
     },
 }
 
-/// Whether a group earns delegates.
-#[derive(Debug, Clone, Copy, PartialEq, Eq)]
-pub enum Viability {
-    /// It has at least as many people as the threshold.
-    Viable,
-    /// It is below the threshold, or no groups are formed at all.
-    NotViable,
-}
-
 /// The threshold if `attendees` elect `delegates` (R2): the share of the rules, rounded as they state, and at least one
 /// person.
 pub fn threshold(rules: &SheetRules, delegates: Delegates, attendees: People) -> Threshold {
@@ -45,24 +36,14 @@ fn share_of(attendees: People, share: Share, rounding: Rounding) -> People {
     let product = u128::from(attendees.get()).saturating_mul(u128::from(share.numerator()));
     let denominator = u128::from(share.denominator());
     let quotient = match rounding {
-        Rounding::Up => product.checked_add(denominator.saturating_sub(1)),
-        Rounding::Down => Some(product),
-    }
-    .and_then(|product| product.checked_div(denominator));
-    let people = quotient
-        .and_then(|quotient| u64::try_from(quotient).ok())
-        .and_then(|people| People::new(people.max(1)));
+        Rounding::Up => product.div_ceil(denominator),
+        Rounding::Down => product.checked_div(denominator).unwrap_or(0),
+    };
+    let people = u64::try_from(quotient.max(1)).ok().and_then(People::new);
     people.unwrap_or(attendees)
 }
 
 impl Threshold {
-    pub fn viability(self, size: People) -> Viability {
-        match self {
-            Self::AtLeast { people, .. } if size >= people => Viability::Viable,
-            Self::AtLeast { .. } | Self::WholeRoom => Viability::NotViable,
-        }
-    }
-
     /// The number of people, if groups are formed.
     pub const fn people(self) -> Option<People> {
         match self {

@@ -17,7 +17,6 @@ impl Random {
         Self(mixed)
     }
 
-    /// The next 64 bits.
     pub const fn next_u64(&mut self) -> u64 {
         self.0 = self.0.wrapping_add(0x9E37_79B9_7F4A_7C15);
         let mut mixed = self.0;
@@ -36,7 +35,6 @@ impl Random {
         low + self.below(high - low + 1)
     }
 
-    /// True `per_mille` times in a thousand.
     pub fn chance_per_mille(&mut self, per_mille: u64) -> bool {
         self.below(1000) < per_mille
     }

@@ -103,7 +103,6 @@ caucus::words! {
     }
 }
 
-/// The verification of the receipts in the drill's outbox.
 #[derive(Debug, Clone, Default, PartialEq, Eq, Serialize)]
 pub struct ReceiptsCheck {
     /// How many are valid and name a leaf of the log.
@@ -112,7 +111,6 @@ pub struct ReceiptsCheck {
     pub problems: Vec<String>,
 }
 
-/// How headquarters has done with one kind of work.
 #[derive(Debug, Clone, PartialEq, Eq, Serialize)]
 pub struct TaskScore {
     pub kind: Task,

@@ -9,7 +9,7 @@ use alloc::string::ToString;
 use alloc::vec::Vec;
 
 use caucus::{Edit, EditSubject, ElectionRules, Refusal, Roster, Unit, UnitId};
-use receipt::leaf::{Amend, Leaf, Scope};
+use receipt::leaf::{Amend, Leaf, LeafKind, Scope};
 
 use crate::added_groups::is_canary_report;
 use crate::assess::sums::{self, CountedHead};
@@ -118,7 +118,10 @@ pub(crate) fn restore<T: Tables>(
     txn: &mut Transaction<'_, T>,
     files: &[Vec<u8>],
 ) -> Result<(), Fault> {
-    for file in files.iter().filter(|file| Amend::has_heading(file)) {
+    for file in files
+        .iter()
+        .filter(|file| LeafKind::Amend.is_heading_of(file))
+    {
         let examined_note = ExaminedNote::from_cache(&*txn, file);
         if let Admission::Authentic(act) = intake::admit(&*txn, examined_note)?
             && let Leaf::Amend(amend) = &*act.leaf

@@ -13,12 +13,12 @@ pub(crate) mod sums;
 use alloc::collections::BTreeMap;
 use alloc::vec::Vec;
 
-use caucus::{ElectionRules, FindingCode, Severity, Standing, Unit, UnitId, Worksheet};
+use caucus::{ElectionRules, FindingCode, Severity, Unit, UnitId, Worksheet};
 use tlog::{Hash, LeafIndex};
 
 use crate::correction::{CorrectedCells, UncorrectedSheet};
 use crate::rows::history::{UnitEvent, UnitState};
-use crate::rows::{self, HeadRow, RecordSet, RecordStanding, Signer, StatusRow, UnitCounts};
+use crate::rows::{self, HeadRow, RecordStanding, Signer, StatusRow, UnitCounts};
 use crate::sheet_hashes::{self, SheetHashes};
 use crate::tables::{ApplyError, Fault, Table, Tables, corrupt};
 use crate::transaction::Transaction;
@@ -48,7 +48,10 @@ pub(crate) fn update_changed_unit<T: Tables>(
     figures: Option<&Worksheet>,
 ) -> Result<(), ApplyError> {
     let old_status = rows::status(txn, &unit.id)?;
-    let (is_same_head, old_figures) = old_figures(txn, &old_status, &status)?;
+    let is_same_head = old_status.head() == status.head();
+    let replaced_head = old_status.head.as_ref().filter(|_| !is_same_head);
+    let old_figures = replaced_head.map(|head| rows::head_figures(txn, head));
+    let old_figures = old_figures.transpose()?;
     let stored_figures;
     let figures = match (&status.head, figures) {
         (None, _) => None,
@@ -79,7 +82,13 @@ pub(crate) fn update_changed_unit<T: Tables>(
     let [before, after] = [&old_status, &new_status].map(UnitState::from_status);
     txn.put(rows::STATUSES, &unit.id, new_status);
     txn.unit_changes.set_states(&unit.id, before, after);
-    update_unit_counts(txn, before.standing, after.standing)?;
+    if before.standing != after.standing {
+        change_unit_counts(txn, |counts| {
+            counts
+                .minus_unit(before.standing)?
+                .plus_unit(after.standing)
+        })?;
+    }
     let old_figures = if is_same_head {
         figures
     } else {
@@ -95,19 +104,6 @@ pub(crate) fn update_changed_unit<T: Tables>(
         update_duplicates(txn, rules, hash, duplicates)?;
     }
     Ok(())
-}
-
-/// Whether the head stays the same, and the old head's figures if it does not.
-fn old_figures<T: Tables>(
-    tables: &T,
-    old_status: &StatusRow,
-    new_status: &StatusRow,
-) -> Result<(bool, Option<Worksheet>), Fault> {
-    match &old_status.head {
-        _ if old_status.head() == new_status.head() => Ok((true, None)),
-        None => Ok((false, None)),
-        Some(head) => Ok((false, Some(rows::head_figures(tables, head)?))),
-    }
 }
 
 /// Replaces the hash rows of a unit's old head by those of the new head.
@@ -179,19 +175,12 @@ fn reassess<T: Tables>(
     if !added_groups::missing_added_groups(txn, unit, rules, &stated_sheet)?.is_empty() {
         reasons.raise(FindingCode::MissingGroup, stated_leaf);
     }
-    if let Some(leaf) = duplicate_leaf {
-        reasons.raise(FindingCode::DuplicateSheet, leaf);
-    }
+    reasons.raise(FindingCode::DuplicateSheet, duplicate_leaf);
     let head_keys = second_entry::keys_of(&head.signers);
-    if let Some(leaf) = second_entry::last_theft_revocation(txn, head_keys)? {
-        reasons.raise(FindingCode::KeyDoubted, leaf);
-    }
-    if let Some(leaf) = status.question_leaf {
-        reasons.raise(FindingCode::QuestionOpen, leaf);
-    }
-    if let Some(leaf) = status.review_hold_leaf {
-        reasons.raise(FindingCode::HeldByReview, leaf);
-    }
+    let revocation = second_entry::last_theft_revocation(txn, head_keys)?;
+    reasons.raise(FindingCode::KeyDoubted, revocation);
+    reasons.raise(FindingCode::QuestionOpen, status.question_leaf);
+    reasons.raise(FindingCode::HeldByReview, status.review_hold_leaf);
     let mut comparison = Comparison {
         unit,
         head,
@@ -242,9 +231,12 @@ fn valid_settlements<T: Tables>(
 struct ReviewReasons(BTreeMap<FindingCode, LeafIndex>);
 
 impl ReviewReasons {
-    fn raise(&mut self, code: FindingCode, leaf: LeafIndex) {
-        let last = self.0.entry(code).or_insert(leaf);
-        *last = leaf.max(*last);
+    /// Without a leaf there is no such reason.
+    fn raise(&mut self, code: FindingCode, leaf: impl Into<Option<LeafIndex>>) {
+        if let Some(leaf) = leaf.into() {
+            let last = self.0.entry(code).or_insert(leaf);
+            *last = leaf.max(*last);
+        }
     }
 
     /// The codes that no review has settled since they were raised, ascending.
@@ -274,8 +266,7 @@ impl Comparison<'_> {
                 let figures = self.corrected.applied_to(index, figures, self.worksheet);
                 if !second_entry::same_cells(&figures, self.worksheet) {
                     rival.standing = RecordStanding::Differs;
-                    let key = (RecordSet::Rivals(self.unit.id.clone()), index);
-                    txn.put(rows::OTHER_RECORDS, &key, rival.clone());
+                    txn.put_other_record(&self.unit.id, index, rival.clone());
                 }
             }
             match rival.standing {
@@ -331,34 +322,22 @@ impl Comparison<'_> {
     }
 }
 
-fn update_unit_counts<T: Tables>(
-    txn: &mut Transaction<'_, T>,
-    before: Standing,
-    after: Standing,
-) -> Result<(), Fault> {
-    if before == after {
-        return Ok(());
-    }
-    let counts = rows::UNIT_COUNTS.get(txn)?.unwrap_or_default();
-    let counts = counts.minus_unit(before).and_then(|it| it.plus_unit(after));
-    put_unit_counts(txn, counts)
-}
-
 /// Updates the count of disputed units when a unit gets its first open dispute or loses its last.
 pub(crate) fn adjust_disputed_count<T: Tables>(
     txn: &mut Transaction<'_, T>,
     adjust: impl Fn(u64) -> Option<u64>,
 ) -> Result<(), Fault> {
-    let counts = rows::UNIT_COUNTS.get(txn)?.unwrap_or_default();
-    let counts = adjust(counts.disputed).map(|disputed| UnitCounts { disputed, ..counts });
-    put_unit_counts(txn, counts)
+    change_unit_counts(txn, |counts| {
+        adjust(counts.disputed).map(|disputed| UnitCounts { disputed, ..counts })
+    })
 }
 
-fn put_unit_counts<T: Tables>(
+fn change_unit_counts<T: Tables>(
     txn: &mut Transaction<'_, T>,
-    counts: Option<UnitCounts>,
+    change: impl FnOnce(UnitCounts) -> Option<UnitCounts>,
 ) -> Result<(), Fault> {
-    let counts = counts.ok_or(corrupt(Table::Meta, "a count is below zero"))?;
+    let counts = rows::UNIT_COUNTS.get(txn)?.unwrap_or_default();
+    let counts = change(counts).ok_or(corrupt(Table::Meta, "a count is below zero"))?;
     txn.set(rows::UNIT_COUNTS, counts);
     Ok(())
 }

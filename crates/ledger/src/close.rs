@@ -10,7 +10,7 @@ use receipt::leaf::{Close, DerivedTotals, Scope, TotalsRow};
 use tlog::{Hash, LeafIndex, b64};
 
 use crate::intake::AuthenticAct;
-use crate::outcome::Outcome;
+use crate::outcome::{LeafRef, Outcome};
 use crate::tables::{ApplyError, Tables};
 use crate::transaction::Transaction;
 use crate::view::View;
@@ -34,29 +34,29 @@ pub(crate) fn close<T: Tables>(
         txn.set(rows::FIRST_CLOSE, leaf.index);
     }
     txn.set_leaf_scope(Scope::All);
-    txn.finish_leaf(leaf.index)?;
-    derive_totals(txn, leaf.index, act)?;
-    Ok(txn.applied_outcome(act, leaf)?)
+    finish_with_totals(txn, act, leaf)
 }
 
-/// Appends the totals after `act`, which is the leaf `act_index`. They are not signed: the same leaves always give the same bytes.
-pub(crate) fn derive_totals<T: Tables>(
+/// Finishes the leaf of an act, and appends the totals after it. They are not signed: the same leaves always give the
+/// same bytes.
+pub(crate) fn finish_with_totals<T: Tables>(
     txn: &mut Transaction<'_, T>,
-    act_index: LeafIndex,
     act: &AuthenticAct,
-) -> Result<(), ApplyError> {
+    leaf: LeafRef,
+) -> Result<Outcome, ApplyError> {
+    let outcome = txn.finish_act(act, leaf)?;
     let rules = rows::rules(txn)?.ok_or(Refusal::NoManifest)?;
     let contest_results = totals::results(txn, &rules, Basis::Reported)?;
     let genesis = rows::GENESIS.get(txn)?.ok_or(Refusal::NoManifest)?;
     let election = rows::ELECTION.get(txn)?.ok_or(Refusal::NoManifest)?;
     let is_salted = rules.has_safeguards() && rules.has_embargo();
     let salt = is_salted.then(|| act.note.bytes());
-    let file = results_file((&election, &genesis), act_index, salt, &contest_results);
+    let file = results_file((&election, &genesis), leaf.index, salt, &contest_results);
     let results = totals::join_contests(&rules, Basis::Reported, contest_results);
     let derived_totals = DerivedTotals {
         election,
         genesis,
-        after_leaf: act_index,
+        after_leaf: leaf.index,
         rows: results.statewide.iter().map(totals_row).collect(),
         results_hash: tlog::sha256(file.as_bytes()),
     };
@@ -66,8 +66,9 @@ pub(crate) fn derive_totals<T: Tables>(
     if Leaf::parse_entry(text).is_err() {
         return Err(Refusal::SumTooLarge.into());
     }
-    let leaf = txn.append_leaf(text, tlog::leaf_hash(text), &tlog::sha256(text))?;
-    Ok(txn.finish_leaf(leaf.index)?)
+    let totals_leaf = txn.append_leaf(text, tlog::leaf_hash(text), &tlog::sha256(text))?;
+    txn.finish_leaf(totals_leaf.index)?;
+    Ok(outcome)
 }
 
 fn totals_row(row: &ResultRow) -> TotalsRow {

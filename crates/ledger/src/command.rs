@@ -10,18 +10,15 @@ use alloc::vec::Vec;
 pub struct UnixMillis(u64);
 
 impl UnixMillis {
-    /// A point in time, in milliseconds since 1970.
     pub const fn new(milliseconds: u64) -> Self {
         Self(milliseconds)
     }
 
-    /// Milliseconds since 1970.
     pub const fn get(self) -> u64 {
         self.0
     }
 }
 
-/// One command of the replicated state machine.
 #[derive(Debug, Clone, PartialEq, Eq)]
 pub struct Command {
     /// When it was proposed. [`apply`](crate::apply()) never lets the recorded time go back, and decides nothing by

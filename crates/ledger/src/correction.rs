@@ -12,18 +12,17 @@ use tlog::LeafIndex;
 use crate::intake::AuthenticAct;
 use crate::outcome::Outcome;
 use crate::rows::history::UnitEvent;
-use crate::rows::{self, HeadOrigin, HeadRow, RecordSet, RecordStanding, StatusRow};
+use crate::rows::{self, HeadOrigin, HeadRow, RecordStanding, StatusRow};
 use crate::tables::{ApplyError, Fault, Tables};
 use crate::transaction::Transaction;
-use crate::{assess, call_without_code, dispute, publish_gates, review, second_entry};
+use crate::{assess, call_without_code, dispute, publish_gates, second_entry};
 
 pub(crate) fn record<T: Tables>(
     txn: &mut Transaction<'_, T>,
     act: &AuthenticAct,
     correction: &CellCorrection,
 ) -> Result<Outcome, ApplyError> {
-    let (unit, mut status, old_head) =
-        review::require_unit_head(txn, &correction.unit, correction.of)?;
+    let (unit, mut status, old_head) = rows::require_head(txn, &correction.unit, correction.of)?;
     let rules = rows::rules(txn)?.ok_or(Refusal::NoManifest)?;
     let unit_rules = rules.of_unit(&unit);
     let figures = &correction.figures.worksheet;
@@ -149,8 +148,7 @@ fn reset_rivals<T: Tables>(
         let differs = |it: &Difference| *figures.get(&it.cell).unwrap_or(&0) != it.head_figure;
         if changes.iter().any(differs) {
             rival.standing = RecordStanding::Agrees;
-            let key = (RecordSet::Rivals(unit.id.clone()), index);
-            txn.put(rows::OTHER_RECORDS, &key, rival);
+            txn.put_other_record(&unit.id, index, rival);
         }
     }
     Ok(())

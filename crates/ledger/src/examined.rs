@@ -86,7 +86,6 @@ impl ExaminedNote {
         &self.hash
     }
 
-    /// The unit that it is about.
     pub fn unit(&self) -> Option<&UnitId> {
         self.content.as_ref().ok()?.leaf.unit()
     }

@@ -6,21 +6,11 @@
 use caucus::{ElectionRules, FindingCode, Unit, Worksheet};
 use tlog::LeafIndex;
 
-use crate::rows::{self, HeadOrigin, HeadRow, RecordSet, RecordStanding, StatusRow};
+use crate::rows::{self, HeadOrigin, HeadRow, RecordStanding, StatusRow};
 use crate::rule_level::RuleLevel;
 use crate::tables::{ApplyError, Fault, Tables};
 use crate::transaction::Transaction;
 use crate::{assess, dispute, publish_gates, second_entry};
-
-/// Which rivals are compared with the new head as if they had just arrived. Each other rival keeps the unit under
-/// review if it ever differed from a head.
-#[derive(Debug, Clone, Copy, PartialEq, Eq)]
-pub(crate) enum RivalsToReset {
-    /// Those that a reviewer had seen when accepting the old head.
-    SeenByReviewer,
-    /// All: the person who made the new head had seen the records before it.
-    All,
-}
 
 #[derive(Debug)]
 pub(crate) struct HeadChange<'c> {
@@ -31,7 +21,6 @@ pub(crate) struct HeadChange<'c> {
     pub(crate) head: Option<HeadRow>,
     pub(crate) figures: Option<&'c Worksheet>,
     pub(crate) leaf: LeafIndex,
-    pub(crate) rivals_to_reset: RivalsToReset,
 }
 
 impl<'c> HeadChange<'c> {
@@ -70,10 +59,8 @@ impl<'c> HeadChange<'c> {
 
     /// The new figures, if they settle the earlier records.
     fn decided_figures<T: Tables>(&self, tables: &T) -> Result<Option<&'c Worksheet>, Fault> {
-        let decides = match (
-            self.head.as_ref().map(|it| it.origin),
-            &self.old_status.head,
-        ) {
+        let origin = self.head.as_ref().map(|it| it.origin);
+        let decides = match (origin, &self.old_status.head) {
             _ if self.rules.rule_level() < RuleLevel::DECISIONS_SETTLE.get() => false,
             (Some(HeadOrigin::AdoptedRecount | HeadOrigin::ChangedCodelessCall), _) => true,
             (Some(HeadOrigin::TakenByReview), Some(old_head)) => {
@@ -92,12 +79,16 @@ impl<'c> HeadChange<'c> {
         Ok(self.figures.filter(|_| decides))
     }
 
+    /// The rivals that a reviewer has seen are compared with the new head as if they had just arrived: after a report
+    /// those that were accepted with the old head, and after a reviewers' act all. Each other rival keeps the unit under
+    /// review if it ever differed from a head.
     fn reset_rivals<T: Tables>(&self, txn: &mut Transaction<'_, T>) -> Result<(), Fault> {
-        let review_leaf = match self.rivals_to_reset {
-            RivalsToReset::All => Some(self.leaf),
-            RivalsToReset::SeenByReviewer => {
-                self.old_status.settlement_leaf(FindingCode::RivalDiffers)
-            }
+        let is_new_report =
+            |head: &HeadRow| head.origin == HeadOrigin::Submitted && head.leaf.index == self.leaf;
+        let review_leaf = if self.head.as_ref().is_some_and(is_new_report) {
+            self.old_status.settlement_leaf(FindingCode::RivalDiffers)
+        } else {
+            Some(self.leaf)
         };
         let Some(review_leaf) = review_leaf else {
             return Ok(());
@@ -106,8 +97,7 @@ impl<'c> HeadChange<'c> {
             if index < review_leaf && rival.standing == RecordStanding::Differs {
                 // `assess` compares it again, and sets `Differs` if it differs from the new head.
                 rival.standing = RecordStanding::Agrees;
-                let key = (RecordSet::Rivals(self.unit.id.clone()), index);
-                txn.put(rows::OTHER_RECORDS, &key, rival);
+                txn.put_other_record(&self.unit.id, index, rival);
             }
         }
         Ok(())

@@ -36,11 +36,7 @@ use crate::view::View;
 pub enum InvariantError {
     /// A row does not match the other rows.
     #[error("table `{table}` is not valid: {what}")]
-    Row {
-        table: Table,
-        /// What does not match.
-        what: &'static str,
-    },
+    Row { table: Table, what: &'static str },
     #[error("the leaves cannot be replayed: {0}")]
     Replay(#[from] ReplayError),
     /// The state cannot be read.

@@ -39,18 +39,19 @@ pub(crate) fn enrol<T: Tables>(
         return Err(Refusal::KeyInUse.into());
     }
     person_keys::check_enrolment(txn, enrol)?;
-    let old_key = match &enrol.replaces {
-        Some(reference) => Some(replaced_key(txn, reference, &place)?),
-        None => None,
-    };
+    if let Some(old_key) = &enrol.replaces {
+        let row = rows::KEYS.get(txn, old_key)?;
+        if row.is_none_or(|row| row.grant(&place).is_none()) {
+            return Err(Refusal::UnknownTarget.into());
+        }
+    }
 
     let leaf = txn.append_act(act)?;
     if let KeyPurpose::Slot { unit, .. } = &place {
         txn.add_event(unit, UnitEvent::Enrolled);
     }
-    if let Some((old_key, mut row)) = old_key {
-        row.end_grant(&place);
-        txn.put(rows::KEYS, &old_key, row);
+    if let Some(old_key) = &enrol.replaces {
+        end_grant(txn, old_key, &place)?;
     }
     let is_registrar = place == KeyPurpose::Role(Role::Registrar);
     add_grant(txn, &enrol.key, place)?;
@@ -176,7 +177,9 @@ pub(crate) fn end_grant<T: Tables>(
     place: &KeyPurpose,
 ) -> Result<(), Fault> {
     if let Some(mut row) = rows::KEYS.get(txn, key)? {
-        row.end_grant(place);
+        if let Some(grant) = row.grants.iter_mut().find(|grant| grant.purpose == *place) {
+            grant.state = GrantState::Ended;
+        }
         txn.put(rows::KEYS, key, row);
     }
     Ok(())
@@ -194,17 +197,6 @@ pub(crate) fn check_enough_registrars<T: Tables>(
         return Err(Refusal::FewRegistrars.into());
     }
     Ok(())
-}
-
-/// The key that a note replaces. It must have a grant for the place.
-fn replaced_key<T: Tables>(
-    tables: &T,
-    reference: &KeyReference,
-    place: &KeyPurpose,
-) -> Result<(KeyReference, KeyRow), ApplyError> {
-    let row = rows::KEYS.get(tables, reference)?;
-    let row = row.filter(|row| row.grant(place).is_some());
-    Ok((reference.clone(), row.ok_or(Refusal::UnknownTarget)?))
 }
 
 /// Whether the same public key has another name or another place.
@@ -230,12 +222,6 @@ fn units_signed_by<T: Tables>(tables: &T, key: &KeyReference) -> Result<BTreeSet
 }
 
 impl KeyRow {
-    fn end_grant(&mut self, place: &KeyPurpose) {
-        if let Some(grant) = self.grants.iter_mut().find(|grant| grant.purpose == *place) {
-            grant.state = GrantState::Ended;
-        }
-    }
-
     /// Suspends the grant. Returns whether it was active until now.
     fn suspend(&mut self, place: &KeyPurpose) -> bool {
         let mut grants = self.grants.iter_mut();

@@ -119,12 +119,11 @@ pub use rows::{
 pub use rule_level::RuleLevel;
 pub use side_state::{KEPT_REFUSALS_PER_KEY, raise_rule_level};
 pub use tables::{Fault, RowSource, Table, Tables, Visit, read_rules};
-pub use totals::HeldUnitCounts;
 pub use value::{CachedValue, Value};
 pub use view::{
     AmendView, AttestStanding, AttestView, Certification, ComparedFinding, ContraryRecord,
-    DisputeView, FindingState, GateView, HeadSource, LeafChange, ManifestVersion, Mark, Marks,
-    OpenUnit, OtherRecordView, PaperCheck, PaperState, ReadAccess, RecordKind, RecountView,
-    Recovery, RemovedUnit, RosterStatus, Scenario, ScopeException, UnitFinding, UnitSummary,
-    UnitView, View, VoucherView, WorthInputs,
+    DisputeView, FindingState, GateView, HeadSource, LeafChange, ManifestVersion, Mark, OpenUnit,
+    OtherRecordView, PaperCheck, PaperState, ReadAccess, RecordKind, RecountView, Recovery,
+    RemovedUnit, RosterStatus, Scenario, ScopeException, UnitFinding, UnitSummary, UnitView, View,
+    VoucherView, WorthInputs,
 };

@@ -9,7 +9,7 @@ use alloc::format;
 use alloc::string::{String, ToString};
 use alloc::vec::Vec;
 
-use caucus::{ElectionRules, Refusal, Roll, Roster, Scale, Slot, UnitId};
+use caucus::{ElectionRules, Refusal, Roll, Roster, Scale, UnitId};
 use receipt::leaf::{Activate, KeyPurpose, KeyReference};
 use receipt::{Manifest, PersonKey, Policy, VersionStart};
 use tlog::{Algorithm, Hash, VerifierKey, b64};
@@ -37,18 +37,19 @@ pub(crate) fn put_in_force<T: Tables>(
         check_succession(txn, previous, manifest, &act.text_hash)?;
     }
     let files = Files::gather(txn, manifest, sent_files)?;
-    let roll = parse_roll(&act.known_keys, manifest, &files)?;
+    let new_lists = parse_lists(&act.known_keys, manifest, &files)?;
 
     let leaf = txn.append_act(act)?;
-    let old_keys = match &previous {
+    let old_lists = match &previous {
         None => {
             create_election(txn, act, manifest, &files);
-            Vec::new()
+            Lists::default()
         }
-        Some(previous) => keys_in_version(txn, previous)?,
+        Some(previous) => stored_lists(txn, previous)?,
     };
-    change_keys(txn, &old_keys, &unique_keys(manifest, &roll)?)?;
-    change_vouchers(txn, previous.as_ref(), &roll)?;
+    check_unique(&new_lists.keys)?;
+    change_keys(txn, &old_lists.keys, &new_lists.keys)?;
+    change_vouchers(txn, &old_lists.vouchers, &new_lists.vouchers)?;
     keys::check_enough_registrars(txn, None)?;
     for (hash, bytes) in files.by_hash {
         txn.put(rows::FILES, &hash, RawBytes(bytes));
@@ -210,19 +211,29 @@ fn check_count(file: &str, stated_count: u64, found: usize) -> Result<(), ApplyE
     Ok(())
 }
 
-/// The roll with its keys and hashes parsed.
-#[derive(Debug)]
-struct ParsedRoll {
-    keys: Vec<(UnitId, Slot, VerifierKey)>,
+/// What a version lists in its manifest and its roll.
+#[derive(Debug, Default)]
+struct Lists {
+    /// The people of the manifest, then the chairs of the roll.
+    keys: Vec<ListedKey>,
     vouchers: BTreeSet<(UnitId, Hash)>,
 }
 
-/// Parses the roll. Every key is examined here, once, before it can sign anything.
-fn parse_roll(
+/// A key and the place that a manifest or its roll gives it.
+type ListedKey = (VerifierKey, KeyPurpose);
+
+fn people_of(manifest: &Manifest) -> Vec<ListedKey> {
+    let people = manifest.keys.iter();
+    let people = people.map(|PersonKey { role, key }| (key.clone(), KeyPurpose::Role(*role)));
+    people.collect()
+}
+
+/// The lists of a new version. Every key of its roll is examined here, once, before it can sign anything.
+fn parse_lists(
     known_keys: &KnownKeys,
     manifest: &Manifest,
     files: &Files,
-) -> Result<ParsedRoll, ApplyError> {
+) -> Result<Lists, ApplyError> {
     let check_unit = |unit: &UnitId| {
         if files.roster.unit(unit).is_none() {
             let what = format!("the roll names `{unit}`, which the roster does not");
@@ -231,7 +242,7 @@ fn parse_roll(
         Ok(())
     };
     let vkeys: Vec<&str> = files.roll.keys().map(|(_, _, vkey)| vkey).collect();
-    let mut keys = Vec::with_capacity(vkeys.len());
+    let mut keys = people_of(manifest);
     for ((unit, slot, _), key) in files.roll.keys().zip(known_keys.get_or_parse_all(&vkeys)) {
         check_unit(unit)?;
         let name = format!("{}/{unit}/{slot}", manifest.header.election);
@@ -242,7 +253,7 @@ fn parse_roll(
                 "the key of `{unit}` {slot} is not a signing key named `{name}`"
             )));
         }
-        keys.push((unit.clone(), slot, key));
+        keys.push((key, keys::slot_purpose(unit, slot)));
     }
     let mut vouchers = BTreeSet::new();
     for (unit, hash) in files.roll.vouchers() {
@@ -251,7 +262,7 @@ fn parse_roll(
             .ok_or_else(|| bad_manifest(format!("a voucher of `{unit}` is not a hash")))?;
         vouchers.insert((unit.clone(), hash));
     }
-    Ok(ParsedRoll { keys, vouchers })
+    Ok(Lists { keys, vouchers })
 }
 
 /// Creates the election and its units from version 1.
@@ -280,52 +291,34 @@ fn create_election<T: Tables>(
     }
 }
 
-/// A key and the place that a manifest and its roll give it.
-type ListedKey = (VerifierKey, KeyPurpose);
-
-fn unique_keys(manifest: &Manifest, roll: &ParsedRoll) -> Result<Vec<ListedKey>, ApplyError> {
-    let listed_keys = listed_keys(manifest, roll.keys.iter().cloned());
+fn check_unique(listed_keys: &[ListedKey]) -> Result<(), ApplyError> {
     let mut public_keys = BTreeSet::new();
-    for (key, _) in &listed_keys {
+    for (key, _) in listed_keys {
         if !public_keys.insert(*key.public_bytes()) {
             let what = format!("the key of `{}` is listed twice", key.name());
             return Err(bad_manifest(what));
         }
     }
-    Ok(listed_keys)
+    Ok(())
 }
 
-fn keys_in_version<T: Tables>(
-    txn: &Transaction<'_, T>,
-    manifest: &Manifest,
-) -> Result<Vec<ListedKey>, Fault> {
-    let mut unit_keys = Vec::new();
-    for (unit, slot, vkey) in stored_roll(txn, manifest)?.keys() {
-        let key = VerifierKey::parse_unchecked(vkey)
-            .map_err(|_| corrupt(Table::File, "a key of the roll does not parse"))?;
-        unit_keys.push((unit.clone(), slot, key));
-    }
-    Ok(listed_keys(manifest, unit_keys))
-}
-
-/// The people of a manifest, then the chairs of its roll.
-fn listed_keys(
-    manifest: &Manifest,
-    unit_keys: impl IntoIterator<Item = (UnitId, Slot, VerifierKey)>,
-) -> Vec<ListedKey> {
-    let people = manifest.keys.iter();
-    let people = people.map(|PersonKey { role, key }| (key.clone(), KeyPurpose::Role(*role)));
-    let unit_keys = unit_keys.into_iter();
-    let unit_keys = unit_keys.map(|(unit, slot, key)| (key, KeyPurpose::Slot { unit, slot }));
-    people.chain(unit_keys).collect()
-}
-
-fn stored_roll<T: Tables>(txn: &Transaction<'_, T>, manifest: &Manifest) -> Result<Roll, Fault> {
+/// The lists of a version that is recorded.
+fn stored_lists<T: Tables>(txn: &Transaction<'_, T>, manifest: &Manifest) -> Result<Lists, Fault> {
     let corrupt = |what| corrupt(Table::File, what);
     let bytes =
         rows::file(txn, &manifest.roll.hash)?.ok_or_else(|| corrupt("the roll is missing"))?;
     let text = core::str::from_utf8(&bytes).map_err(|_| corrupt("the roll is not text"))?;
-    Roll::parse(text).map_err(|_| corrupt("the roll does not parse"))
+    let roll = Roll::parse(text).map_err(|_| corrupt("the roll does not parse"))?;
+    let mut keys = people_of(manifest);
+    for (unit, slot, vkey) in roll.keys() {
+        let key = VerifierKey::parse_unchecked(vkey);
+        let key = key.map_err(|_| corrupt("a key of the roll does not parse"))?;
+        keys.push((key, keys::slot_purpose(unit, slot)));
+    }
+    let vouchers = roll.vouchers();
+    let vouchers = vouchers.filter_map(|(unit, it)| Some((unit.clone(), b64::decode_hash(it)?)));
+    let vouchers = vouchers.collect();
+    Ok(Lists { keys, vouchers })
 }
 
 /// Ends grants that are no longer listed and adds those that are newly listed. A grant in both versions keeps the state
@@ -371,23 +364,15 @@ fn names_of_keys<T: Tables>(tables: &T) -> Result<BTreeMap<KeyGroup, Vec<KeyRefe
 /// Adds vouchers that are newly listed, and removes unused ones that are no longer listed.
 fn change_vouchers<T: Tables>(
     txn: &mut Transaction<'_, T>,
-    previous: Option<&Manifest>,
-    roll: &ParsedRoll,
-) -> Result<(), ApplyError> {
-    let mut old_set = BTreeSet::new();
-    if let Some(previous) = previous {
-        for (unit, hash) in stored_roll(txn, previous)?.vouchers() {
-            if let Some(hash) = b64::decode_hash(hash) {
-                old_set.insert((unit.clone(), hash));
-            }
-        }
-    }
-    for voucher in old_set.difference(&roll.vouchers) {
+    old: &BTreeSet<(UnitId, Hash)>,
+    new: &BTreeSet<(UnitId, Hash)>,
+) -> Result<(), Fault> {
+    for voucher in old.difference(new) {
         if rows::VOUCHERS.get(txn, voucher)? == Some(VoucherRow::Unused) {
             txn.delete(rows::VOUCHERS, voucher);
         }
     }
-    for voucher in roll.vouchers.difference(&old_set) {
+    for voucher in new.difference(old) {
         // A voucher that was used, left out by a version and listed again stays used.
         if !rows::VOUCHERS.has(txn, voucher)? {
             txn.put(rows::VOUCHERS, voucher, VoucherRow::Unused);

@@ -4,7 +4,7 @@ use alloc::string::ToString as _;
 
 use caucus::{ColumnId, Refusal};
 use receipt::Leaf;
-use receipt::leaf::{Amend, CellCorrection, KeyPurpose, PartyRuling, Role, RosterEdit, Vouchers};
+use receipt::leaf::{KeyPurpose, LeafKind, Role, RosterEdit};
 
 use crate::rows;
 use crate::rule_level::RuleLevel;
@@ -15,13 +15,13 @@ use crate::tables::{Fault, Tables};
 /// At [`RuleLevel::FIRST`], [`apply()`](crate::apply()) accepts every kind, because auditors and recoveries replay
 /// leaves at that level. So a node must ask this before it proposes a new note.
 pub fn rule_level_refusal<T: Tables>(tables: &T, note: &[u8]) -> Result<Option<Refusal>, Fault> {
-    let level = if Amend::has_heading(note) {
+    let level = if LeafKind::Amend.is_heading_of(note) {
         RuleLevel::AMENDMENTS
-    } else if Vouchers::has_heading(note) {
+    } else if LeafKind::Vouchers.is_heading_of(note) {
         RuleLevel::ADDED_VOUCHERS
-    } else if CellCorrection::has_heading(note) {
+    } else if LeafKind::CellCorrection.is_heading_of(note) {
         RuleLevel::CELL_CORRECTIONS
-    } else if PartyRuling::has_heading(note) {
+    } else if LeafKind::Ruling.is_heading_of(note) {
         RuleLevel::RULINGS
     } else {
         return Ok(None);

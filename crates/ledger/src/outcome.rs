@@ -4,7 +4,6 @@ use caucus::Refusal;
 use serde::{Deserialize, Serialize};
 use tlog::{LeafHash, LeafIndex};
 
-/// A leaf by its index and its hash.
 #[derive(Debug, Clone, Copy, PartialEq, Eq)]
 pub struct LeafRef {
     pub index: LeafIndex,
@@ -59,13 +58,6 @@ caucus::words! {
     }
 }
 
-impl Effect {
-    /// Its name, from a closed set, so that it can label a metric.
-    pub const fn name(self) -> &'static str {
-        self.as_str()
-    }
-}
-
 /// The result of a command. In a client `R` is the refusal as the node worded it, because a newer node may send codes
 /// that the client does not know.
 #[derive(Debug, Clone, PartialEq, Eq)]
@@ -110,6 +102,6 @@ impl<R> Outcome<R> {
 
     /// The outcome's name, from a closed set, so that it can label a metric.
     pub fn name(&self) -> &'static str {
-        self.effect().map_or("refused", Effect::name)
+        self.effect().map_or("refused", Effect::as_str)
     }
 }

@@ -101,17 +101,12 @@ impl<'a, T: Tables> Overlay<'a, T> {
             .filter_map(rows_of)
             .any(|rows| !rows.is_empty())
     }
-
-    /// The overlay's change of a row, if there is one.
-    fn pending_value(&self, table: Table, key: &[u8]) -> Option<&Option<Value>> {
-        Some(&self.rows.get(table.position())?.get(key)?.value)
-    }
 }
 
 impl<T: Tables> Tables for Overlay<'_, T> {
     fn read(&self, table: Table, key: &[u8]) -> Result<Option<Value>, Fault> {
-        match self.pending_value(table, key) {
-            Some(value) => Ok(value.clone()),
+        match self.rows.get(table.position()).and_then(|it| it.get(key)) {
+            Some(row) => Ok(row.value.clone()),
             None => self.base.read(table, key),
         }
     }
@@ -126,34 +121,25 @@ impl<T: Tables> Tables for Overlay<'_, T> {
             .map(|(key, row)| (key.as_slice(), row.value.as_deref()))
             .peekable();
         let mut flow = ControlFlow::Continue(());
-        self.base.scan(table, prefix, &mut |key, value| {
-            while let Some((pending_key, new)) =
-                pending.next_if(|(pending_key, _)| *pending_key < key)
-            {
-                if let Some(new) = new {
-                    flow = visit(pending_key, new);
-                    if flow.is_break() {
-                        return flow;
-                    }
-                }
-            }
-            flow = match pending.next_if(|(pending_key, _)| *pending_key == key) {
-                Some((_, Some(new))) => visit(key, new),
-                Some((_, None)) => ControlFlow::Continue(()),
-                None => visit(key, value),
-            };
-            flow
-        })?;
-        if flow.is_break() {
-            return Ok(());
-        }
-        for (key, value) in pending {
+        // Skips deleted rows, and all rows after the visitor has stopped.
+        let mut visit_row = |key: &[u8], value: Option<&[u8]>| {
             if let Some(value) = value
-                && visit(key, value).is_break()
+                && flow.is_continue()
             {
-                break;
+                flow = visit(key, value);
             }
-        }
+            flow
+        };
+        self.base.scan(table, prefix, &mut |key, value| {
+            while let Some((new_key, new)) = pending.next_if(|(new_key, _)| *new_key < key) {
+                visit_row(new_key, new)?;
+            }
+            match pending.next_if(|(new_key, _)| *new_key == key) {
+                Some((_, new)) => visit_row(key, new),
+                None => visit_row(key, Some(value)),
+            }
+        })?;
+        let _ = pending.try_for_each(|(key, value)| visit_row(key, value));
         Ok(())
     }
 

@@ -58,7 +58,5 @@ pub(crate) fn set_gate<T: Tables>(
         Scope::Unit(unit) => txn.add_event(unit, event),
         Scope::All | Scope::County(_) => txn.set_leaf_scope(scope.clone()),
     }
-    txn.finish_leaf(leaf.index)?;
-    close::derive_totals(txn, leaf.index, act)?;
-    Ok(txn.applied_outcome(act, leaf)?)
+    close::finish_with_totals(txn, act, leaf)
 }

@@ -7,7 +7,7 @@
 use caucus::Refusal;
 use receipt::leaf::{NewCount, YesNo};
 
-use crate::head_change::{HeadChange, RivalsToReset};
+use crate::head_change::HeadChange;
 use crate::intake::AuthenticAct;
 use crate::outcome::Outcome;
 use crate::rows::history::UnitEvent;
@@ -74,7 +74,6 @@ pub(crate) fn record<T: Tables>(
             }),
             figures: Some(&count.figures.worksheet),
             leaf: leaf.index,
-            rivals_to_reset: RivalsToReset::All,
         };
         change.apply(txn)?;
     }

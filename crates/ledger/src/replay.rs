@@ -1,7 +1,7 @@
 //! Rebuilds the state from the leaves and the manifests' files alone. Auditors do this with the public log, and a node
 //! does it with its own log before it cosigns.
 
-use alloc::collections::{BTreeMap, BTreeSet};
+use alloc::collections::BTreeMap;
 use alloc::format;
 use alloc::string::{String, ToString};
 use alloc::sync::Arc;
@@ -9,18 +9,16 @@ use alloc::vec::Vec;
 use core::cell::RefCell;
 
 use receipt::{Leaf, Manifest};
-use tlog::{Hash, LeafIndex, SignatureLine, VerifierKey};
+use tlog::{Hash, LeafIndex};
 
 use crate::apply::apply_examined;
 use crate::changes::Changes;
 use crate::command::UnixMillis;
 use crate::examined::{ExaminedNote, KnownKeys};
-use crate::key_index::KeyGroup;
 use crate::memory::Memory;
 use crate::outcome::Outcome;
 use crate::replay_cache::{CachedTables, ReplayCache};
-use crate::tables::{Fault, Table, Tables, Visit};
-use crate::value::Value;
+use crate::tables::{Fault, Tables};
 use crate::view::View;
 
 #[derive(Debug, Clone, PartialEq, Eq, thiserror::Error)]
@@ -41,7 +39,7 @@ pub fn replay<L: AsRef<[u8]>>(
     leaves: impl IntoIterator<Item = L>,
     files: &BTreeMap<Hash, Vec<u8>>,
 ) -> Result<Memory, ReplayError> {
-    replay_into(leaves, files, Memory::new())
+    Replay::new(files, Memory::new()).run(leaves)
 }
 
 /// As [`replay`], for leaves whose signatures were verified when they were applied.
@@ -49,19 +47,9 @@ pub(crate) fn replay_unverified<L: AsRef<[u8]>>(
     leaves: impl IntoIterator<Item = L>,
     files: &BTreeMap<Hash, Vec<u8>>,
 ) -> Result<Memory, ReplayError> {
-    Ok(replay_into(leaves, files, UnverifiedMemory(Memory::new()))?.0)
-}
-
-fn replay_into<L: AsRef<[u8]>, S: Absorb>(
-    leaves: impl IntoIterator<Item = L>,
-    files: &BTreeMap<Hash, Vec<u8>>,
-    state: S,
-) -> Result<S, ReplayError> {
-    let mut replay = Replay::new(files, state);
-    for leaf in leaves {
-        replay.push(leaf.as_ref())?;
-    }
-    replay.finish()
+    let mut replay = Replay::new(files, Memory::new());
+    replay.trusts_signatures = true;
+    replay.run(leaves)
 }
 
 /// A state that changes can be written to.
@@ -83,6 +71,7 @@ pub struct Replay<'f, S> {
     state: S,
     cache: RefCell<ReplayCache>,
     leaf_count: u64,
+    trusts_signatures: bool,
 }
 
 impl<'f, S: Absorb> Replay<'f, S> {
@@ -93,7 +82,15 @@ impl<'f, S: Absorb> Replay<'f, S> {
             state,
             cache: RefCell::default(),
             leaf_count: 0,
+            trusts_signatures: false,
         }
+    }
+
+    fn run(mut self, leaves: impl IntoIterator<Item: AsRef<[u8]>>) -> Result<S, ReplayError> {
+        for leaf in leaves {
+            self.push(leaf.as_ref())?;
+        }
+        self.finish()
     }
 
     pub fn push(&mut self, leaf: &[u8]) -> Result<(), ReplayError> {
@@ -112,6 +109,7 @@ impl<'f, S: Absorb> Replay<'f, S> {
         let tables = CachedTables {
             tables: &self.state,
             cache: &self.cache,
+            trusts_signatures: self.trusts_signatures,
         };
         if let Some(changes) = changes_of(&tables, self.files, index, leaf)? {
             self.state.absorb(changes);
@@ -185,32 +183,4 @@ fn parse_error(leaf: &[u8]) -> String {
 fn files_of(manifest: &Manifest, files: &BTreeMap<Hash, Vec<u8>>) -> Vec<Vec<u8>> {
     let file = |hash: &Hash| files.get(hash).cloned();
     manifest.named_files().iter().filter_map(file).collect()
-}
-
-/// A state in memory that accepts every signature unchecked.
-#[derive(Debug)]
-struct UnverifiedMemory(Memory);
-
-impl Absorb for UnverifiedMemory {
-    fn absorb(&mut self, changes: Changes) {
-        self.0.absorb(changes);
-    }
-}
-
-impl Tables for UnverifiedMemory {
-    fn read(&self, table: Table, key: &[u8]) -> Result<Option<Value>, Fault> {
-        self.0.read(table, key)
-    }
-
-    fn scan(&self, table: Table, prefix: &[u8], visit: Visit<'_>) -> Result<(), Fault> {
-        self.0.scan(table, prefix, visit)
-    }
-
-    fn indexed_keys(&self, group: &KeyGroup) -> Option<BTreeSet<Vec<u8>>> {
-        self.0.indexed_keys(group)
-    }
-
-    fn accepts(&self, _: &VerifierKey, _: &str, _: &SignatureLine) -> bool {
-        true
-    }
 }

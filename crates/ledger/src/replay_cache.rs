@@ -39,6 +39,8 @@ impl ReplayCache {
 pub(crate) struct CachedTables<'k> {
     pub(crate) tables: &'k dyn Tables,
     pub(crate) cache: &'k RefCell<ReplayCache>,
+    /// Only for leaves whose signatures were verified when they were applied.
+    pub(crate) trusts_signatures: bool,
 }
 
 impl Tables for CachedTables<'_> {
@@ -51,7 +53,7 @@ impl Tables for CachedTables<'_> {
     }
 
     fn accepts(&self, key: &VerifierKey, text: &str, line: &SignatureLine) -> bool {
-        self.tables.accepts(key, text, line)
+        self.trusts_signatures || self.tables.accepts(key, text, line)
     }
 
     fn indexed_keys(&self, group: &KeyGroup) -> Option<BTreeSet<Vec<u8>>> {

@@ -10,7 +10,7 @@ use caucus::{FindingCode, Refusal, Unit, UnitId, Worksheet};
 use receipt::leaf::{Decision, Leaf, Review, Void};
 use tlog::{LeafHash, LeafIndex};
 
-use crate::head_change::{HeadChange, RivalsToReset};
+use crate::head_change::HeadChange;
 use crate::intake::AuthenticAct;
 use crate::outcome::{LeafRef, Outcome};
 use crate::rows::history::UnitEvent;
@@ -26,59 +26,37 @@ pub(crate) fn review<T: Tables>(
     act: &AuthenticAct,
     review: &Review,
 ) -> Result<Outcome, ApplyError> {
-    let (unit, mut status, head) = require_unit_head(txn, &review.unit, review.of)?;
-    match &review.decision {
-        Decision::Accept => accept(txn, act, review, &unit, status),
-        Decision::Take(leaf) => take_record(txn, act, &unit, status, &head, leaf),
-        Decision::Ask | Decision::Hold => {
-            let leaf = txn.append_act(act)?;
-            if review.decision == Decision::Ask {
-                status.question_leaf = Some(leaf.index);
-                txn.add_event(&unit.id, UnitEvent::Asked);
-            } else {
-                status.review_hold_leaf = Some(leaf.index);
-                txn.add_event(&unit.id, UnitEvent::HeldByReview);
-            }
-            finish_review(txn, act, leaf, &unit, status)
-        }
-    }
-}
-
-/// Settles the named codes, each of which must be open.
-fn accept<T: Tables>(
-    txn: &mut Transaction<'_, T>,
-    act: &AuthenticAct,
-    review: &Review,
-    unit: &Unit,
-    mut status: StatusRow,
-) -> Result<Outcome, ApplyError> {
-    let names = review.findings.iter();
-    let codes: Vec<FindingCode> = names
-        .map(|name| {
-            FindingCode::parse(name.as_str()).filter(|code| status.review_codes.contains(code))
-        })
-        .collect::<Option<_>>()
-        .filter(|codes: &Vec<_>| !codes.is_empty())
-        .ok_or(Refusal::FindingNotOpen)?;
+    let (unit, mut status, head) = rows::require_head(txn, &review.unit, review.of)?;
+    let settled_codes = match &review.decision {
+        Decision::Take(leaf) => return take_record(txn, act, &unit, status, &head, leaf),
+        Decision::Accept => named_codes(review, &status).ok_or(Refusal::FindingNotOpen)?,
+        Decision::Ask | Decision::Hold => Vec::new(),
+    };
+    let rules = rows::rules(txn)?.ok_or(Refusal::NoManifest)?;
 
     let leaf = txn.append_act(act)?;
-    for code in codes {
-        status.settle(code, leaf.index);
+    if review.decision == Decision::Ask {
+        status.question_leaf = Some(leaf.index);
+        txn.add_event(&unit.id, UnitEvent::Asked);
+    } else if review.decision == Decision::Hold {
+        status.review_hold_leaf = Some(leaf.index);
+        txn.add_event(&unit.id, UnitEvent::HeldByReview);
+    } else {
+        for code in settled_codes {
+            status.settle(code, leaf.index);
+        }
+        txn.add_event(&unit.id, UnitEvent::Accepted);
     }
-    txn.add_event(&unit.id, UnitEvent::Accepted);
-    finish_review(txn, act, leaf, unit, status)
+    assess::update_unit(txn, &unit, &rules, status, None)?;
+    txn.finish_act(act, leaf)
 }
 
-fn finish_review<T: Tables>(
-    txn: &mut Transaction<'_, T>,
-    act: &AuthenticAct,
-    leaf: LeafRef,
-    unit: &Unit,
-    status: StatusRow,
-) -> Result<Outcome, ApplyError> {
-    let rules = rows::rules(txn)?.ok_or(Refusal::NoManifest)?;
-    assess::update_unit(txn, unit, &rules, status, None)?;
-    txn.finish_act(act, leaf)
+/// The codes that a review names. `None` unless there is one, and each of them is open.
+fn named_codes(review: &Review, status: &StatusRow) -> Option<Vec<FindingCode>> {
+    let open_code = |name| FindingCode::parse(name).filter(|it| status.review_codes.contains(it));
+    let codes = review.findings.iter().map(|name| open_code(name.as_str()));
+    let codes: Vec<FindingCode> = codes.collect::<Option<_>>()?;
+    (!codes.is_empty()).then_some(codes)
 }
 
 /// Makes the figures of another record the head.
@@ -108,7 +86,6 @@ fn take_record<T: Tables>(
         }),
         figures: Some(&taken_record.worksheet),
         leaf: leaf.index,
-        rivals_to_reset: RivalsToReset::All,
     };
     txn.add_event(&unit.id, UnitEvent::Taken);
     change.apply(txn)?;
@@ -165,23 +142,15 @@ pub(crate) fn void<T: Tables>(
     act: &AuthenticAct,
     void: &Void,
 ) -> Result<Outcome, ApplyError> {
-    let (unit, old_status, old_head) = require_unit_head(txn, &void.unit, void.of)?;
+    let (unit, old_status, old_head) = rows::require_head(txn, &void.unit, void.of)?;
     let rules = rows::rules(txn)?.ok_or(Refusal::NoManifest)?;
     let mut rivals = rows::rivals(txn, &unit.id)?.into_iter();
     let next_head = rivals
         .find(|(_, rival)| second_entry::have_no_common_signer(&old_head.signers, &rival.signers));
 
     let leaf = txn.append_act(act)?;
-    let row = OtherRecordRow {
-        hash: old_head.leaf.hash,
-        standing: RecordStanding::Voided,
-        signers: old_head.signers,
-    };
-    let key = (
-        RecordSet::VoidedOrStray(unit.id.clone()),
-        old_head.leaf.index,
-    );
-    txn.put(rows::OTHER_RECORDS, &key, row);
+    let row = OtherRecordRow::new(void.of, RecordStanding::Voided, &old_head.signers);
+    txn.put_other_record(&unit.id, old_head.leaf.index, row);
     txn.add_event(&unit.id, UnitEvent::Voided);
     let head = match next_head {
         None => None,
@@ -199,7 +168,6 @@ pub(crate) fn void<T: Tables>(
         head,
         figures: None,
         leaf: leaf.index,
-        rivals_to_reset: RivalsToReset::All,
     };
     change.apply(txn)?;
     txn.finish_act(act, leaf)
@@ -216,25 +184,11 @@ fn promote<T: Tables>(
     let Leaf::Submission(submission) = &*content else {
         return Err(corrupt(Table::OtherRecord, "a rival is not a submission").into());
     };
-    if let Some(predecessor) = submission.supersedes {
-        submit::link_predecessor(txn, unit, predecessor)?;
-    }
+    submit::link_predecessors(txn, unit, submission)?;
     Ok(HeadRow {
         leaf: LeafRef::new(index, rival.hash).to_head(submission.seq),
         figures_leaf: index,
         origin: HeadOrigin::Submitted,
         signers: rival.signers,
     })
-}
-
-/// The unit whose head is the leaf `head_hash`. An act about another leaf is stale.
-pub(crate) fn require_unit_head<T: Tables>(
-    txn: &Transaction<'_, T>,
-    unit: &UnitId,
-    head_hash: LeafHash,
-) -> Result<(Unit, StatusRow, HeadRow), ApplyError> {
-    let (status, head) = rows::require_head(txn, unit, head_hash)?;
-    // A unit with a head is on the roster in force.
-    let unit = rows::UNITS.get(txn, unit)?.ok_or(Refusal::Stale)?;
-    Ok((unit, status, head))
 }

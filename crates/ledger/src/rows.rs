@@ -40,7 +40,7 @@ pub use key::Signer;
 pub use status::{HeadOrigin, MAX_RIVALS, RecordStanding};
 
 pub(crate) use acts::{DisputeRow, GateRow, ManifestRow, RecountRow, RefusedRow, RemovedRow};
-pub(crate) use key::{Grant, GrantState, KeyRow, Revocation, Usage, keys_named};
+pub(crate) use key::{Grant, GrantState, KeyRow, KeyText, Revocation, Usage, keys_named};
 pub(crate) use row_key::{Area, RowKey};
 pub(crate) use status::{
     AttestRow, HeadRow, OtherRecordRow, RecordSet, StatusRow, VoucherRow, attests, head_figures,

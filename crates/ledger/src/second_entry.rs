@@ -15,15 +15,9 @@ use crate::{embargo, person_keys};
 pub(crate) fn have_no_common_signer(head: &[Signer], other: &[Signer]) -> bool {
     head.iter().all(|signer| {
         other.iter().all(|other_signer| {
-            let same_signer = match (signer.slot, other_signer.slot) {
-                (Some(Slot::A), Some(Slot::A | Slot::B))
-                | (Some(Slot::B), Some(Slot::A | Slot::B | Slot::S))
-                | (Some(Slot::S), Some(Slot::B | Slot::S)) => true,
-                (Some(Slot::A), Some(Slot::S) | None)
-                | (Some(Slot::S), Some(Slot::A) | None)
-                | (Some(Slot::B), None)
-                | (None, _) => false,
-            };
+            let slots = signer.slot.zip(other_signer.slot);
+            let same_signer = matches!(slots, Some((Slot::A | Slot::B, Slot::A | Slot::B)))
+                || matches!(slots, Some((Slot::B | Slot::S, Slot::B | Slot::S)));
             !same_signer && !person_keys::is_same_person(&signer.key, &other_signer.key)
         })
     })

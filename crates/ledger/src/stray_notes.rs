@@ -5,7 +5,7 @@ use caucus::{ElectionRules, Unit, UnitId};
 use crate::intake::AuthenticAct;
 use crate::outcome::{Effect, Outcome};
 use crate::rows::history::UnitEvent;
-use crate::rows::{self, OtherRecordRow, RecordSet, RecordStanding};
+use crate::rows::{self, OtherRecordRow, RecordStanding};
 use crate::tables::{ApplyError, Fault, Tables};
 use crate::transaction::Transaction;
 
@@ -30,13 +30,8 @@ pub(crate) fn record<T: Tables>(
     unit: &UnitId,
 ) -> Result<Outcome, ApplyError> {
     let leaf = txn.append_act(act)?;
-    let row = OtherRecordRow {
-        hash: leaf.hash,
-        standing: RecordStanding::Stray,
-        signers: act.signers.clone(),
-    };
-    let key = (RecordSet::VoidedOrStray(unit.clone()), leaf.index);
-    txn.put(rows::OTHER_RECORDS, &key, row);
+    let row = OtherRecordRow::new(leaf.hash, RecordStanding::Stray, &act.signers);
+    txn.put_other_record(unit, leaf.index, row);
     txn.add_event(unit, UnitEvent::Stray);
     txn.finish_leaf(leaf.index)?;
     let effect = Effect::Stray;

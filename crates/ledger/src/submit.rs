@@ -8,7 +8,7 @@ use receipt::leaf::{Channel, Leaf, Submission};
 use tlog::{Hash, LeafHash};
 
 use crate::call_without_code::{self, has_proper_report};
-use crate::head_change::{HeadChange, RivalsToReset};
+use crate::head_change::HeadChange;
 use crate::intake::AuthenticAct;
 use crate::outcome::{Effect, LeafRef, Outcome};
 use crate::rows::history::UnitEvent;
@@ -247,27 +247,20 @@ impl Report<'_> {
         for signer in self.signers {
             keys::record_spare_use(txn, &self.unit.id, signer)?;
         }
-        match position {
+        let effect = match position {
             ChainPosition::First | ChainPosition::Extends => {
-                self.become_head(txn, status, position)
+                return self.become_head(txn, status, position);
             }
-            ChainPosition::Superseded => self.record_as_predecessor(txn),
-            ChainPosition::Repeats(effect) => {
-                let (standing, event) = if effect == Effect::Repeated {
-                    (RecordStanding::Repeat, UnitEvent::Repeated)
-                } else {
-                    (RecordStanding::Superseded, UnitEvent::Superseded)
-                };
-                self.put_other_record(txn, standing);
-                txn.add_event(&self.unit.id, event);
-                self.update_unit(txn, effect)
+            ChainPosition::Superseded => {
+                let key = (self.unit.id.clone(), self.leaf.hash);
+                txn.delete(rows::AWAITED_LEAVES, &key);
+                link_predecessors(txn, &self.unit.id, self.submission)?;
+                Effect::Superseded
             }
-            ChainPosition::Rival => {
-                self.put_other_record(txn, RecordStanding::Agrees);
-                txn.add_event(&self.unit.id, UnitEvent::Rival);
-                self.update_unit(txn, Effect::Rival)
-            }
-        }
+            ChainPosition::Repeats(effect) => effect,
+            ChainPosition::Rival => Effect::Rival,
+        };
+        self.record_beside_head(txn, status, effect)
     }
 
     fn become_head<T: Tables>(
@@ -278,10 +271,8 @@ impl Report<'_> {
     ) -> Result<Outcome, ApplyError> {
         let is_first = position == ChainPosition::First;
         let head = self.leaf.to_head(self.submission.seq);
-        if is_first && let Some(predecessor) = self.submission.supersedes {
-            link_predecessor(txn, &self.unit.id, predecessor)?;
-        }
         if is_first {
+            link_predecessors(txn, &self.unit.id, self.submission)?;
             call_without_code::record_replacement(txn, self.submission, &old_status)?;
         }
         let leaf = self.leaf;
@@ -304,63 +295,47 @@ impl Report<'_> {
             }),
             figures: Some(&self.submission.figures.worksheet),
             leaf: leaf.index,
-            rivals_to_reset: RivalsToReset::SeenByReviewer,
         };
         change.apply(txn)?;
         let head = Some(head);
         Ok(Outcome::Recorded { effect, leaf, head })
     }
 
-    /// Records a predecessor that the head's chain names. It is not a rival.
-    fn record_as_predecessor<T: Tables>(
+    /// Records the report beside the head, and recomputes the unit's standing. A chain belongs to a head, so the unit has
+    /// one, unless it was voided. Without a head the effect is [`Effect::Rival`].
+    fn record_beside_head<T: Tables>(
         &self,
         txn: &mut Transaction<'_, T>,
-    ) -> Result<Outcome, ApplyError> {
-        let key = (self.unit.id.clone(), self.leaf.hash);
-        txn.delete(rows::AWAITED_LEAVES, &key);
-        self.put_other_record(txn, RecordStanding::Superseded);
-        txn.add_event(&self.unit.id, UnitEvent::Superseded);
-        if let Some(predecessor) = self.submission.supersedes {
-            link_predecessor(txn, &self.unit.id, predecessor)?;
-        }
-        self.update_unit(txn, Effect::Superseded)
-    }
-
-    /// Recomputes the unit's standing with this report beside its head. A chain belongs to a head, so the unit has one,
-    /// unless it was voided. Without a head the effect is [`Effect::Rival`].
-    fn update_unit<T: Tables>(
-        &self,
-        txn: &mut Transaction<'_, T>,
+        status: StatusRow,
         effect: Effect,
     ) -> Result<Outcome, ApplyError> {
-        let status = rows::status(txn, &self.unit.id)?;
+        let (standing, event) = if effect == Effect::Rival {
+            // `assess` changes this to `Differs` if the figures differ.
+            (RecordStanding::Agrees, UnitEvent::Rival)
+        } else if effect == Effect::Repeated {
+            (RecordStanding::Repeat, UnitEvent::Repeated)
+        } else {
+            (RecordStanding::Superseded, UnitEvent::Superseded)
+        };
+        let leaf = self.leaf;
+        let row = OtherRecordRow::new(leaf.hash, standing, self.signers);
+        txn.put_other_record(&self.unit.id, leaf.index, row);
+        txn.add_event(&self.unit.id, event);
         let head = status.head();
         assess::update_unit(txn, self.unit, self.rules, status, None)?;
         let effect = head.map_or(Effect::Rival, |_| effect);
-        let leaf = self.leaf;
         Ok(Outcome::Recorded { effect, leaf, head })
-    }
-
-    /// Records the report beside the head. [`assess::update_unit`] changes `Agrees` to `Differs` if the figures differ.
-    fn put_other_record<T: Tables>(&self, txn: &mut Transaction<'_, T>, standing: RecordStanding) {
-        let records = RecordSet::for_standing(standing, &self.unit.id);
-        let row = OtherRecordRow {
-            hash: self.leaf.hash,
-            standing,
-            signers: self.signers.to_vec(),
-        };
-        txn.put(rows::OTHER_RECORDS, &(records, self.leaf.index), row);
     }
 }
 
-/// Handles a predecessor that a head's chain names. If it was recorded as a rival, it becomes superseded, and so do the
-/// predecessors that it names in turn. If it has not arrived, it is awaited.
-pub(crate) fn link_predecessor<T: Tables>(
+/// Handles the predecessor that a report of a head's chain names. If it was recorded as a rival, it becomes superseded,
+/// and so do the predecessors that it names in turn. If it has not arrived, it is awaited.
+pub(crate) fn link_predecessors<T: Tables>(
     txn: &mut Transaction<'_, T>,
     unit: &UnitId,
-    predecessor: LeafHash,
+    report: &Submission,
 ) -> Result<(), Fault> {
-    let mut next_hash = Some(predecessor);
+    let mut next_hash = report.supersedes;
     while let Some(hash) = next_hash.take() {
         let Some(index) = rows::LEAF_BY_HASH.get(txn, &hash)? else {
             txn.put(rows::AWAITED_LEAVES, &(unit.clone(), hash), ());
@@ -372,8 +347,7 @@ pub(crate) fn link_predecessor<T: Tables>(
         };
         txn.delete(rows::OTHER_RECORDS, &key);
         rival.standing = RecordStanding::Superseded;
-        let key = (RecordSet::Superseded(unit.clone()), index);
-        txn.put(rows::OTHER_RECORDS, &key, rival);
+        txn.put_other_record(unit, index, rival);
         if let Leaf::Submission(submission) = &*rows::parsed_leaf(txn, index)? {
             next_hash = submission.supersedes;
         }

@@ -14,11 +14,9 @@ use crate::tables::{ApplyError, Fault, Table, Tables, corrupt};
 
 /// How many units are under review, by area. Areas without any are left out.
 #[derive(Debug, Clone, PartialEq, Eq, Default)]
-pub struct HeldUnitCounts {
-    /// Precincts, by county.
-    pub counties: BTreeMap<CountyId, u64>,
-    /// Sites, by pool.
-    pub pools: BTreeMap<PoolId, u64>,
+pub(crate) struct HeldUnitCounts {
+    pub(crate) counties: BTreeMap<CountyId, u64>,
+    pub(crate) pools: BTreeMap<PoolId, u64>,
 }
 
 pub(crate) fn read_sums<T: Tables>(tables: &T, key: SumsKey) -> Result<Totals, Fault> {

@@ -12,8 +12,8 @@ use crate::codec::RawBytes;
 use crate::intake::{self, AuthenticAct};
 use crate::outcome::{Effect, LeafRef, Outcome};
 use crate::overlay::Overlay;
-use crate::rows::history::{UnitEvent, UnitState};
-use crate::rows::{self, NamedRow, RowKey, TypedTable};
+use crate::rows::history::UnitEvent;
+use crate::rows::{self, NamedRow, OtherRecordRow, RecordSet, RowKey, TypedTable};
 use crate::tables::{ApplyError, Fault, Table, Tables, corrupt};
 use crate::value::{CacheableRow, Value};
 
@@ -38,6 +38,12 @@ impl<T: Tables> Transaction<'_, T> {
 
     pub(crate) fn delete<K: RowKey, V>(&mut self, table: TypedTable<K, V>, key: &K) {
         self.set_row(table.table, key.to_key(), None);
+    }
+
+    /// Writes a record beside a unit's head, into the set that its standing belongs to.
+    pub(crate) fn put_other_record(&mut self, unit: &UnitId, leaf: LeafIndex, row: OtherRecordRow) {
+        let records = RecordSet::for_standing(row.standing, unit);
+        self.put(rows::OTHER_RECORDS, &(records, leaf), row);
     }
 
     /// Appends a leaf with these exact bytes to the tree; `hash` and `text_hash` are hashes of them. The caller then
@@ -70,22 +76,13 @@ impl<T: Tables> Transaction<'_, T> {
         Ok(leaf)
     }
 
-    /// Finishes the leaf of an act that took effect, and returns its outcome.
+    /// Finishes the leaf of an act that took effect, and returns its outcome with the head of the unit that it is about.
     pub(crate) fn finish_act(
         &mut self,
         act: &AuthenticAct,
         leaf: LeafRef,
     ) -> Result<Outcome, ApplyError> {
         self.finish_leaf(leaf.index)?;
-        Ok(self.applied_outcome(act, leaf)?)
-    }
-
-    /// The outcome of an act that took effect: its leaf, and the head of the unit that it is about.
-    pub(crate) fn applied_outcome(
-        &self,
-        act: &AuthenticAct,
-        leaf: LeafRef,
-    ) -> Result<Outcome, Fault> {
         let head = rows::head_of(self, intake::subject_unit(&act.leaf))?;
         let effect = Effect::Applied;
         Ok(Outcome::Recorded { effect, leaf, head })
@@ -97,20 +94,16 @@ impl<T: Tables> Transaction<'_, T> {
 
     /// Records that the current leaf is about a county or about everything.
     pub(crate) fn set_leaf_scope(&mut self, scope: Scope) {
-        self.unit_changes.set_leaf_scope(scope);
+        self.unit_changes.scope = Some(scope);
     }
 
     /// Writes the changes to units: a trail row for each scope, and one row for the feed.
     fn write_unit_changes(&mut self, index: LeafIndex) -> Result<(), Fault> {
         let unit_changes = core::mem::take(&mut self.unit_changes);
-        if unit_changes.is_empty() {
-            return Ok(());
-        }
         for scope in unit_changes.scopes() {
             self.put(rows::TRAILS, &(scope, index), ());
         }
-        let changes =
-            unit_changes.changes(|unit| Ok(UnitState::from_status(&rows::status(self, unit)?)))?;
+        let changes = unit_changes.changes(self)?;
         if !changes.is_empty() {
             self.put(rows::UNIT_CHANGES, &index, changes);
         }

@@ -57,11 +57,7 @@ pub(crate) fn record<T: Tables>(
     let records = RecordSet::Trials(unit.clone());
     act.check_rival_limit(&rows::OTHER_RECORDS.with_prefix(txn, &records)?)?;
     let leaf = txn.append_leaf(act.note.bytes(), act.leaf_hash, &act.text_hash)?;
-    let row = OtherRecordRow {
-        hash: leaf.hash,
-        standing: RecordStanding::Stray,
-        signers: act.signers.clone(),
-    };
+    let row = OtherRecordRow::new(leaf.hash, RecordStanding::Stray, &act.signers);
     txn.put(rows::OTHER_RECORDS, &(records, leaf.index), row);
     let state = UnitState::from_status(&rows::status(txn, unit)?);
     let change = UnitChange {

@@ -50,7 +50,7 @@ pub use scenario::Scenario;
 pub use scope_exceptions::ScopeException;
 pub use summary::UnitSummary;
 pub use unit::{
-    AttestStanding, AttestView, DisputeView, HeadSource, Mark, Marks, OpenUnit, OtherRecordView,
+    AttestStanding, AttestView, DisputeView, HeadSource, Mark, OpenUnit, OtherRecordView,
     RecountView, UnitView,
 };
 
@@ -62,7 +62,7 @@ use crate::outcome::{Head, LeafRef};
 use crate::rows::{self, RowKey, UnitCounts, VoucherRow};
 use crate::rule_level::RuleLevel;
 use crate::tables::{ApplyError, Fault, Table, Tables, corrupt};
-use crate::totals::{self, HeldUnitCounts};
+use crate::totals;
 
 /// Typed reads over tables, of the whole election or of one contest ([`View::of_contest`]).
 #[derive(Debug, Clone, Copy)]
@@ -268,33 +268,20 @@ impl<'a, T: Tables> View<'a, T> {
         let Some(rules) = self.shared_rules()? else {
             return Ok(None);
         };
-        let contests = self.contest_results(&rules, basis)?;
-        Ok(Some(totals::join_contests(&rules, basis, contests)))
+        match totals::results(self.tables, &rules, basis) {
+            Ok(contests) => Ok(Some(totals::join_contests(&rules, basis, contests))),
+            Err(ApplyError::Fault(fault)) => Err(fault),
+            Err(ApplyError::Refused(_)) => Err(corrupt(
+                Table::CountyTotal,
+                "the statewide sums are beyond 64 bits",
+            )),
+        }
     }
 
     /// As [`View::results`], [without the test line](Results::for_readers). People read these.
     pub fn results_for_readers(&self, basis: Basis) -> Result<Option<Results>, Fault> {
         let results = self.results(basis)?.zip(self.shared_roster()?);
         Ok(results.map(|(results, roster)| results.for_readers(&roster)))
-    }
-
-    fn contest_results<'r>(
-        &self,
-        rules: &'r ElectionRules,
-        basis: Basis,
-    ) -> Result<Vec<(&'r ContestRules, Results)>, Fault> {
-        totals::results(self.tables, rules, basis).map_err(|error| match error {
-            ApplyError::Fault(fault) => fault,
-            ApplyError::Refused(_) => {
-                corrupt(Table::CountyTotal, "the statewide sums are beyond 64 bits")
-            }
-        })
-    }
-
-    /// How many units are under review, by county and by pool. For reported and verified units see `units` of the
-    /// [`totals`](View::totals) on that basis.
-    pub fn held_unit_counts(&self) -> Result<HeldUnitCounts, Fault> {
-        totals::held_unit_counts(self.tables, self.contest)
     }
 
     /// The common denominator of the worth of all counties' delegates. `None` before the first manifest.

@@ -10,7 +10,7 @@ use caucus::{Basis, ColumnId, GroupId, Score, SheetRules, Standing};
 
 use crate::Format;
 use crate::areas::{Area, area_rows, areas, areas_of};
-use crate::expected::{Column, Field, Key};
+use crate::expected::{Column, Field};
 use crate::fault::{Difference, ExportFault};
 use crate::place::{Level, PlaceId};
 use crate::publication::{Figures, Publication, ShownReport};
@@ -46,12 +46,10 @@ pub(crate) fn check(publication: &Publication, format: Format) -> Result<(), Exp
     for row in &publication.units {
         let is_silent = matches!(row.report, ShownReport::NotReported);
         if is_silent != (row.standing == Standing::NotReported) {
-            let key = Key {
-                place: Level::Unit.with_id(row.unit.as_str()),
-                column: Column::Field(Field::Standing),
-            };
+            let place = Level::Unit.with_id(row.unit.as_str());
             let what = "a unit is silent if and only if it has no current report";
-            return Err(inconsistency(format, key, what));
+            let what = Difference::Inconsistent(what.to_owned());
+            return Err(Column::Field(Field::Standing).fault(format, place, what));
         }
     }
     let sums = sums(publication);
@@ -62,10 +60,6 @@ pub(crate) fn check(publication: &Publication, format: Format) -> Result<(), Exp
         }
     }
     Ok(())
-}
-
-fn inconsistency(format: Format, key: Key<'_>, what: &str) -> ExportFault {
-    key.fault(format, Difference::Inconsistent(what.to_owned()))
 }
 
 /// The released units added up, by area, basis and group.
@@ -139,7 +133,7 @@ fn check_area_sum(
     if !listed_rows.is_empty() && !has_all_groups && !has_contest_groups {
         let column = Column::Field(Field::Units);
         let what = format!("the {basis} rows are not those of the groups, ascending");
-        return Err(inconsistency(format, Key { place, column }, &what));
+        return Err(column.fault(format, place, Difference::Inconsistent(what)));
     }
     for (group, columns) in row_layouts(rules) {
         let row = listed_rows.iter().find(|row| row.group.as_ref() == group);
@@ -160,7 +154,7 @@ fn check_area_sum(
                 let what = format!(
                     "`{listed_number}` is listed, but its units add up to `{summed_number}`"
                 );
-                return Err(inconsistency(format, Key { place, column }, &what));
+                return Err(column.fault(format, place, Difference::Inconsistent(what)));
             }
         }
         // Only the ledger decides which attendance gives the worth of a site on this basis.
@@ -173,7 +167,7 @@ fn check_area_sum(
             let listed_sde = listed_sde.fraction_text();
             let summed_sde = summed_sde.fraction_text();
             let what = format!("`{listed_sde}` is listed, but its parts add up to `{summed_sde}`");
-            return Err(inconsistency(format, Key { place, column }, &what));
+            return Err(column.fault(format, place, Difference::Inconsistent(what)));
         }
     }
     Ok(())

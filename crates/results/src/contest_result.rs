@@ -146,8 +146,7 @@ impl ContestResult {
     }
 
     pub fn pool_ranking(&self, id: &PoolId) -> Option<Ranking> {
-        let is_inside =
-            |unit: &Unit| matches!(&unit.kind, UnitKind::Satellite { pool } if pool == id);
+        let is_inside = |unit: &Unit| unit.pool() == Some(id);
         self.rank(self.reported.pools.get(id), is_inside)
     }
 

@@ -27,12 +27,6 @@ const SECONDS_PER_DAY: u64 = 86_400;
 const MAX_OFFSET_SECONDS: i32 = 14 * 3600;
 
 impl Day {
-    pub fn new(year: u16, month: u8, day: u8) -> Option<Self> {
-        let year = i16::try_from(year).ok().filter(|year| *year >= 1)?;
-        let date = Date::new(year, month.try_into().ok()?, day.try_into().ok()?);
-        date.ok().map(Self)
-    }
-
     /// Reads `2020-02-03` and nothing else.
     pub fn parse(text: &str) -> Option<Self> {
         let date: Date = text.parse().ok()?;
@@ -42,12 +36,8 @@ impl Day {
 
 impl Moment {
     /// The moment, if it is before year 10000.
-    pub const fn from_unix(seconds: u64) -> Option<Self> {
-        if seconds < END_SECONDS {
-            Some(Self(seconds))
-        } else {
-            None
-        }
+    pub fn from_unix(seconds: u64) -> Option<Self> {
+        (seconds < END_SECONDS).then_some(Self(seconds))
     }
 
     /// Reads `2020-02-04T03:15:00Z` and nothing else.
@@ -87,7 +77,6 @@ impl Moment {
         self.0
     }
 
-    /// Its day in UTC.
     pub fn utc_day(self) -> Day {
         Day(self.date_time().date())
     }

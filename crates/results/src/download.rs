@@ -13,10 +13,8 @@ pub enum Download {
 
 #[derive(Debug, thiserror::Error)]
 pub enum DownloadFault {
-    /// A format for programs failed its check.
     #[error(transparent)]
     Data(#[from] ExportFault),
-    /// The table for the press failed its check.
     #[error(transparent)]
     Press(#[from] PressFault),
 }
@@ -44,18 +42,24 @@ impl Download {
         matches!(self, Self::Data(Format::Nist))
     }
 
-    /// The name of the file, which contains the size of the log from which it was made.
+    /// The name of the file, which contains the contest and the size of the log from which it was made.
     pub fn file_name(self, publication: &Publication) -> String {
-        match self {
-            Self::Data(format) => format.file_name(publication),
-            Self::Press => format!("{}.press.csv", publication.file_stem()),
-        }
+        let ending = match self {
+            Self::Data(Format::CsvTidy) => "csv",
+            Self::Data(Format::CsvWide) => "wide.csv",
+            Self::Data(Format::Json) => "json",
+            Self::Data(Format::Nist) => "nist.json",
+            Self::Press => "press.csv",
+        };
+        format!("{}.{ending}", publication.file_stem())
     }
 
     pub const fn media_type(self) -> &'static str {
         match self {
-            Self::Data(format) => format.media_type(),
-            Self::Press => Format::CsvWide.media_type(),
+            Self::Data(Format::CsvTidy | Format::CsvWide) | Self::Press => {
+                "text/csv; charset=utf-8; header=present"
+            }
+            Self::Data(Format::Json | Format::Nist) => "application/json",
         }
     }
 

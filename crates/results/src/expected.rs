@@ -27,10 +27,8 @@ words! {
         /// One of several contests. No column can have this word or the next two, because they have a space.
         Contest "id of the contest",
         ContestName "name of the contest",
-        /// The ids of the units that have a contest.
         ContestUnits "units of the contest",
         Issuer "issuer",
-        /// Live or rehearsal.
         Mode "mode",
         Day "day",
         Generated "generated",
@@ -53,10 +51,8 @@ words! {
         /// What is shown of the unit.
         Published "published",
         Standing "standing",
-        /// Marks in addition to the standing.
         Marks "marks",
         Findings "findings",
-        /// Version of the sheet.
         SheetVersion "seq",
         /// Index in the log.
         Leaf "leaf",
@@ -148,19 +144,13 @@ pub(crate) enum Column<'a> {
     SdeFraction(Basis, &'a str),
 }
 
-#[derive(Debug, Clone, Copy, PartialEq, Eq, PartialOrd, Ord)]
-pub(crate) struct Key<'a> {
-    pub(crate) place: PlaceId<'a>,
-    pub(crate) column: Column<'a>,
-}
-
-impl Key<'_> {
+impl Column<'_> {
     /// An error at this cell of a format's file.
-    pub(crate) fn fault(self, format: Format, what: Difference) -> ExportFault {
+    pub(crate) fn fault(self, format: Format, place: PlaceId<'_>, what: Difference) -> ExportFault {
         ExportFault {
             format,
-            place: self.place.to_string(),
-            cell: self.column.to_string(),
+            place: place.to_string(),
+            cell: self.to_string(),
             what,
         }
     }
@@ -360,7 +350,7 @@ impl<'a> ExpectedValues<'a> {
         }
         if let Some(head) = row.report.head() {
             self.add_field(place, Field::SheetVersion, head.seq);
-            self.add_field(place, Field::Leaf, head.leaf);
+            self.add_field(place, Field::Leaf, head.index);
             self.add_field(place, Field::LeafHash, head.hash.to_hex());
         }
     }
@@ -441,7 +431,7 @@ impl<'a> ExpectedValues<'a> {
         written: &str,
     ) -> Result<(), ExportFault> {
         if self.check_repeatable(place, column, written)? {
-            return Err(Key { place, column }.fault(self.format, Difference::Twice));
+            return Err(column.fault(self.format, place, Difference::Twice));
         }
         Ok(())
     }
@@ -454,18 +444,17 @@ impl<'a> ExpectedValues<'a> {
         column: Column<'_>,
         written: &str,
     ) -> Result<bool, ExportFault> {
-        let key = Key { place, column };
         let number = self.column_numbers.get(&column);
         let Some(expected) = number.and_then(|it| self.values.get(&place)?.get(it)) else {
             let written = written.to_owned();
-            return Err(key.fault(self.format, Difference::Unexpected { written }));
+            return Err(column.fault(self.format, place, Difference::Unexpected { written }));
         };
         if self.text_of(expected) != written {
             let what = Difference::Differs {
                 written: written.to_owned(),
                 expected_text: self.text_of(expected).to_owned(),
             };
-            return Err(key.fault(self.format, what));
+            return Err(column.fault(self.format, place, what));
         }
         Ok(expected.is_matched.replace(true))
     }
@@ -482,7 +471,7 @@ impl<'a> ExpectedValues<'a> {
             if let Some(expected) = values.get(number).filter(|it| is_missing(it)) {
                 let expected_text = self.text_of(expected).to_owned();
                 let what = Difference::Missing { expected_text };
-                return Err(Key { place, column }.fault(self.format, what));
+                return Err(column.fault(self.format, place, what));
             }
         }
         Ok(())

@@ -18,7 +18,7 @@
 
 use std::collections::{BTreeMap, BTreeSet};
 
-use caucus::{PoolId, Unit, UnitId, UnitKind, words};
+use caucus::{PoolId, UnitId, words};
 use serde::Serialize;
 use tlog::LeafIndex;
 
@@ -153,7 +153,7 @@ fn changes_by_unit<'a>(
         return units;
     }
     for unit in publication.roster.units() {
-        let Some(leaves) = pool_of(unit).and_then(|pool| pools.get(pool)) else {
+        let Some(leaves) = unit.pool().and_then(|pool| pools.get(pool)) else {
             continue;
         };
         let unit_changes = units.entry(&unit.id).or_default();
@@ -167,13 +167,6 @@ fn changes_by_unit<'a>(
     units
 }
 
-const fn pool_of(unit: &Unit) -> Option<&PoolId> {
-    match &unit.kind {
-        UnitKind::Precinct { .. } => None,
-        UnitKind::Satellite { pool } => Some(pool),
-    }
-}
-
 /// The pools whose attendance changed, with the leaves that changed it. A site that is no longer in the
 /// roster may have been in any pool.
 fn changed_pools<'a>(
@@ -184,7 +177,7 @@ fn changed_pools<'a>(
     for change in changes.iter().filter(|change| change.kind.changes_pool()) {
         let unit = publication.roster.unit(&change.unit);
         for pool in publication.rules.pools() {
-            if unit.is_none_or(|unit| pool_of(unit) == Some(&pool.id)) {
+            if unit.is_none_or(|unit| unit.pool() == Some(&pool.id)) {
                 let leaf = (change.leaf, change.time);
                 pool_changes.entry(&pool.id).or_default().push(leaf);
             }

@@ -49,7 +49,6 @@ mod wide_csv;
 
 pub use announcement::{Announcement, LineOutcome};
 pub use areas::{Counts, percent_rounded_down};
-pub use caucus::with_commas;
 pub use contest_result::ContestResult;
 pub use day::{Day, Moment};
 pub use delegates::{DelegateLine, DelegatePart};
@@ -64,8 +63,8 @@ pub use open_precincts::{ContestOutlook, OpenPrecincts};
 pub use precinct_rows::PrecinctRow;
 pub use press_csv::PressFault;
 pub use publication::{
-    Figures, Head, Issuer, LogHead, Mark, NationalRow, Publication, PublishState, ShownReport,
-    UnitRow, UnitSdes,
+    Figures, Issuer, LogHead, NationalRow, Publication, PublishState, ShownReport, UnitRow,
+    UnitSdes,
 };
 pub use result::ElectionResult;
 pub use summary::{OfficialStatus, PrecinctState, Progress, Summary};
@@ -83,26 +82,6 @@ words! {
         Json "json",
         /// NIST SP 1500-100 version 2, as JSON.
         Nist "nist",
-    }
-}
-
-impl Format {
-    /// The name of the file, which contains the contest and the size of the log from which it was made.
-    pub fn file_name(self, publication: &Publication) -> String {
-        let ending = match self {
-            Self::CsvTidy => "csv",
-            Self::CsvWide => "wide.csv",
-            Self::Json => "json",
-            Self::Nist => "nist.json",
-        };
-        format!("{}.{ending}", publication.file_stem())
-    }
-
-    pub const fn media_type(self) -> &'static str {
-        match self {
-            Self::CsvTidy | Self::CsvWide => "text/csv; charset=utf-8; header=present",
-            Self::Json | Self::Nist => "application/json",
-        }
     }
 }
 

@@ -2,11 +2,11 @@
 
 use std::sync::Arc;
 
-use caucus::{Basis, FindingCode, People, SheetRules, UnitId, UnitKind, Worksheet};
+use caucus::{Basis, FindingCode, People, SheetRules, UnitId, Worksheet};
 use ledger::{Fault, Release, Tables, UnitView, View, WorthInputs};
 
 use crate::election_state::Visibility;
-use crate::publication::{Figures, Head, Mark, ShownReport, UnitRow, UnitSdes};
+use crate::publication::{Figures, ShownReport, UnitRow, UnitSdes};
 use crate::summary::Summary;
 
 #[derive(Debug, Clone, PartialEq)]
@@ -62,8 +62,7 @@ pub(crate) fn current_sheet<T: Tables>(
     unit: &UnitId,
     rules: &SheetRules,
 ) -> Result<Option<Worksheet>, Fault> {
-    let current_report = view.head(unit)?;
-    let sheet = current_report.map_or(Ok(None), |report| view.figures_of(&report))?;
+    let sheet = view.figures_of_optional(view.head(unit)?)?;
     Ok(sheet.and_then(|it| it.of_contest(rules)))
 }
 
@@ -71,11 +70,6 @@ impl PrecinctRow {
     /// A recorded unit, without figures that may not be shown.
     pub fn of(unit_view: UnitView, worth_inputs: &WorthInputs, visibility: Visibility) -> Self {
         let UnitView { unit, release, .. } = unit_view;
-        let head = unit_view.head.map(|head| Head {
-            leaf: head.index,
-            hash: head.hash,
-            seq: head.seq,
-        });
         let may_show = visibility == Visibility::Everything || release == Release::Released;
         let sheet = unit_view.worksheet.zip(unit_view.recomputed_award);
         let shown_sheet = sheet.filter(|_| may_show);
@@ -97,18 +91,16 @@ impl PrecinctRow {
         let has_worth = figures
             .as_ref()
             .is_some_and(|it| it.worksheet.total(result_columns) > 0);
-        let pool_total = match &unit.kind {
-            UnitKind::Satellite { pool } if has_worth => worth_inputs.totals.pools.get(pool),
-            UnitKind::Satellite { .. } | UnitKind::Precinct { .. } => None,
-        };
+        let pool = unit.pool().filter(|_| has_worth);
+        let pool_total = pool.and_then(|id| worth_inputs.totals.pools.get(id));
         Self {
             pool_attendees: pool_total.map(|it| it.attendees),
             row: UnitRow {
                 unit: unit.id,
                 standing: unit_view.standing,
-                marks: unit_view.marks.names().filter_map(Mark::parse).collect(),
+                marks: unit_view.marks,
                 findings: findings.map(|it| it.finding.code).collect(),
-                report: match (head, figures) {
+                report: match (unit_view.head, figures) {
                     (None, _) => ShownReport::NotReported,
                     (Some(head), None) => ShownReport::Withheld(head),
                     (Some(head), Some(figures)) => ShownReport::Released(head, figures),

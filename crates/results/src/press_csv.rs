@@ -165,24 +165,16 @@ fn delegate_headings(rules: &ContestRules) -> Vec<String> {
         let groups = rules.groups().iter();
         groups.map(move |it| csv_text(&format!("{}, {what}", it.name)))
     };
-    let headings = for_each("National delegates")
-        .chain(
-            [
-                "Open national delegates",
-                "National delegates being checked",
-            ]
-            .map(String::from),
-        )
-        .chain(for_each("Quota"))
-        .chain(
-            [
-                "Votes that move a delegate",
-                "How the delegates are divided",
-            ]
-            .map(String::from),
-        );
-    let has_delegates = rules.national_rule().is_some();
-    headings.filter(|_| has_delegates).collect()
+    if rules.national_rule().is_none() {
+        return Vec::new();
+    }
+    let mut headings: Vec<String> = for_each("National delegates").collect();
+    headings.push("Open national delegates".to_owned());
+    headings.push("National delegates being checked".to_owned());
+    headings.extend(for_each("Quota"));
+    headings.push("Votes that move a delegate".to_owned());
+    headings.push("How the delegates are divided".to_owned());
+    headings
 }
 
 /// Each group's delegates in these parts, the open ones, and those that are being checked. Empty without a part.

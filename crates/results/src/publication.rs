@@ -13,8 +13,9 @@ use caucus::{
     FindingCode, GroupId, Results, Roster, Score, SheetRules, Standing, Unit, UnitId, Worksheet,
     words,
 };
+use ledger::{Head, Mark};
 use receipt::ElectionKind;
-use tlog::{Hash, LeafHash, LeafIndex, TreeSize};
+use tlog::{Hash, TreeSize};
 
 use crate::announcement::Announcement;
 use crate::day::{Day, Moment};
@@ -78,11 +79,9 @@ pub struct LogHead {
 pub struct UnitRow {
     pub unit: UnitId,
     pub standing: Standing,
-    /// Its marks, in addition to the standing.
     pub marks: BTreeSet<Mark>,
     /// Its findings: errors, and facts worth knowing.
     pub findings: BTreeSet<FindingCode>,
-    /// What is shown of its sheet.
     pub report: ShownReport,
 }
 
@@ -95,16 +94,6 @@ pub enum ShownReport {
     /// The unit has a current report, and its figures are not released.
     Withheld(Head),
     Released(Head, Box<Figures>),
-}
-
-/// The leaf of a unit's current report.
-#[derive(Debug, Clone, Copy, PartialEq, Eq)]
-pub struct Head {
-    pub leaf: LeafIndex,
-    /// Its hash, which the chair's receipt contains.
-    pub hash: LeafHash,
-    /// Which version of the unit's sheet it is, from 1.
-    pub seq: u64,
 }
 
 #[derive(Debug, Clone, PartialEq)]
@@ -145,26 +134,11 @@ pub struct NationalRow {
 }
 
 words! {
-    /// A mark in addition to a unit's standing.
-    pub Mark {
-        /// Its figures differ from those first reported.
-        Corrected "corrected",
-        /// An observer's dispute is open.
-        Disputed "disputed",
-        Recanvassed "recanvassed",
-        /// Its preference cards were counted again.
-        Recounted "recounted",
-        /// Its report arrived after the night was closed.
-        Late "late",
-    }
-
     /// What is shown of a unit, as a word.
     pub PublishState {
-        /// Nothing has been reported.
         NotReported "silent",
         /// Reported, but not shown.
         Withheld "withheld",
-        /// Shown.
         Released "released",
     }
 }

@@ -122,7 +122,7 @@ pub(crate) fn write(publication: &Publication) -> Result<Vec<u8>, csv::Error> {
             marks: join_words(&unit_row.marks),
             findings: join_words(&unit_row.findings),
             seq: head.map(|head| head.seq),
-            leaf: head.map(|head| head.leaf.get()),
+            leaf: head.map(|head| head.index.get()),
             leaf_hash: head.map_or_default(|head| head.hash.to_hex()),
             fips_code: publication.fips(publication.county_or_pool_of(unit)),
             ..base_row(unit.kind.as_str(), unit.id.as_str())

@@ -101,7 +101,7 @@ fn unit_description_cells(publication: &Publication, unit: &Unit, row: &UnitRow)
         join_words(&row.marks),
         join_words(&row.findings),
         head.map_or_default(|head| head.seq.to_string()),
-        head.map_or_default(|head| head.leaf.to_string()),
+        head.map_or_default(|head| head.index.to_string()),
         head.map_or_default(|head| head.hash.to_hex()),
     ]
 }

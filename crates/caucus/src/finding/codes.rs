@@ -56,7 +56,6 @@ codes! {
     /// More people in the final than in the first alignment (R3).
     FinalAboveFirst "E_final_gt_first" Error
         "more people were counted at the end than at the beginning, and nobody can join after the first count; please check both columns";
-    /// The two alignments have different totals.
     TotalsDiffer "W_totals_differ" Warning
         "some people left between the two counts; that is allowed";
     DropOverTenth "W_drop_over_10pct" Warning
@@ -70,7 +69,6 @@ codes! {
     /// A group without people became viable.
     ZeroToViable "W_zero_to_viable" Warning
         "a group that had nobody at first is viable at the end; that is allowed, and rare";
-    /// A group below the threshold still has people at the end.
     NonviableRemainder "W_nonviable_remainder" Warning
         "a group below the threshold still stands at the end; its people may stay, and it gets no delegate";
     /// There are more viable groups than delegates at the end (R4).

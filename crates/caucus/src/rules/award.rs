@@ -52,9 +52,10 @@ pub struct ViabilityStep {
     pub rule: ViabilityRule,
 }
 
-#[derive(Debug, Clone, Copy, PartialEq, Eq)]
+#[derive(Debug, Clone, Copy, PartialEq, Eq, derive_more::Display)]
 pub enum ViabilityRule {
     /// There are no groups: the whole room elects (R8).
+    #[display("whole-room")]
     WholeRoom,
     /// A group needs this share of the attendees (R2).
     Share(Share),
@@ -71,9 +72,7 @@ pub struct Share {
 crate::words! {
     /// How the threshold is rounded (R2: up).
     pub Rounding {
-        /// To the next whole person.
         Up "up",
-        /// To the last whole person.
         Down "down",
     }
 
@@ -107,15 +106,11 @@ pub struct Pool {
 
 impl Share {
     /// A share above 0 and at most 1.
-    pub const fn new(numerator: u64, denominator: u64) -> Option<Self> {
-        if numerator >= 1 && numerator <= denominator {
-            Some(Self {
-                numerator,
-                denominator,
-            })
-        } else {
-            None
-        }
+    pub fn new(numerator: u64, denominator: u64) -> Option<Self> {
+        (1..=denominator).contains(&numerator).then_some(Self {
+            numerator,
+            denominator,
+        })
     }
 
     pub const fn numerator(self) -> u64 {
@@ -160,14 +155,7 @@ impl AwardInputs {
 impl fmt::Display for AwardRules {
     fn fmt(&self, f: &mut fmt::Formatter<'_>) -> fmt::Result {
         for step in &self.viability {
-            match step.rule {
-                ViabilityRule::WholeRoom => {
-                    writeln!(f, "viability {} whole-room", step.min_delegates)?;
-                }
-                ViabilityRule::Share(share) => {
-                    writeln!(f, "viability {} {share}", step.min_delegates)?;
-                }
-            }
+            writeln!(f, "viability {} {}", step.min_delegates, step.rule)?;
         }
         writeln!(f, "rounding {}\nhalf {}", self.rounding, self.half)?;
         for step in &self.satellites {

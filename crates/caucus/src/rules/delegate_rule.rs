@@ -30,7 +30,6 @@ pub struct DelegateRule {
     pub passes_on_withdrawn: bool,
     /// The share of all votes that takes every delegate.
     pub takes_all_share: Option<RequiredShare>,
-    /// How shares become whole delegates.
     pub rounding: DelegateRounding,
     /// The lines whose votes count, but win no delegate. [`ContestRules::national_rule`](super::ContestRules::national_rule) fills it.
     pub(crate) never_winning: Vec<GroupId>,

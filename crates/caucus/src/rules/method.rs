@@ -26,7 +26,6 @@ pub struct Method {
 pub struct RequiredShare {
     pub is_inclusive: bool,
     pub share: Share,
-    /// The number of which it is a share.
     pub base: Base,
 }
 

@@ -9,7 +9,7 @@ use super::contest::ContestSettings;
 use super::election::Contests;
 use super::sheet::Preamble;
 use super::{
-    AwardRules, ContestHeading, ContestRules, ElectionRules, Group, NationalRules, SheetRules,
+    AwardRules, ContestHeading, ContestRules, DelegateRule, ElectionRules, Group, SheetRules,
 };
 use crate::form::Form;
 use crate::id::{ContestId, SheetId};
@@ -22,7 +22,7 @@ pub(super) struct Outline {
     pub(super) preamble: Preamble,
     pub(super) form: Form,
     pub(super) award: Option<AwardRules>,
-    pub(super) national: Option<NationalRules>,
+    pub(super) national: Option<DelegateRule>,
     pub(super) contests: Vec<ContestOutline>,
     pub(super) sheets: Vec<SheetOutline>,
 }
@@ -116,7 +116,6 @@ fn build_contest(template: &SheetRules, outline: ContestOutline) -> ContestRules
     }
 }
 
-/// The sheet that lists these contests.
 fn combined_sheet(template: &SheetRules, contests: Vec<Arc<ContestRules>>) -> Arc<SheetRules> {
     let mut groups = Vec::new();
     for contest in &contests {

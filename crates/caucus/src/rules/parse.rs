@@ -14,8 +14,9 @@ use super::contest::ContestSettings;
 use super::outline::{ContestOutline, Outline, SheetOutline};
 use super::sheet::Preamble;
 use super::{
-    AwardInputs, AwardRules, AwardVariant, ElectionRules, Group, HEADING, HalfRounding, MAX_GROUPS,
-    NationalRules, Pool, Rounding, SatelliteStep, Share, ViabilityRule, ViabilityStep,
+    AwardInputs, AwardRules, AwardVariant, Base, DelegateRule, ElectionRules, Group, HEADING,
+    HalfRounding, MAX_GROUPS, Pool, RequiredShare, Rounding, SatelliteStep, Share, ViabilityRule,
+    ViabilityStep,
 };
 use crate::form::Form;
 use crate::id::{DistrictId, GroupId, PoolId};
@@ -140,18 +141,10 @@ fn read_form_and_award(
             .transpose()?;
         return Ok((form, award, 0));
     }
-    let (viability, rounding, half) = read_thresholds(lines)?;
-    let satellites = read_satellites(lines)?;
+    let mut award = read_thresholds(lines, AwardVariant::Iowa2020, AwardInputs::iowa_2020())?;
+    award.satellites = read_satellites(lines)?;
     let first_pool_line = lines.number();
-    let award = AwardRules {
-        variant: AwardVariant::Iowa2020,
-        inputs: AwardInputs::iowa_2020(),
-        viability,
-        rounding,
-        half,
-        satellites,
-        pools: read_pools(lines)?,
-    };
+    award.pools = read_pools(lines)?;
     Ok((Form::iowa_2020(), Some(award), first_pool_line))
 }
 
@@ -198,13 +191,21 @@ fn read_flag(lines: &mut Lines<'_>, word: &str) -> Result<bool, LineError> {
     }
 }
 
+/// Reads the lines that every award has. It gets no satellites and no pools.
 fn read_thresholds(
     lines: &mut Lines<'_>,
-) -> Result<(Vec<ViabilityStep>, Rounding, HalfRounding), LineError> {
-    let viability = read_viability(lines)?;
-    let rounding = required(lines, "rounding", "`up` or `down`", Rounding::parse)?;
-    let half = required(lines, "half", "`up` or `down`", HalfRounding::parse)?;
-    Ok((viability, rounding, half))
+    variant: AwardVariant,
+    inputs: AwardInputs,
+) -> Result<AwardRules, LineError> {
+    Ok(AwardRules {
+        variant,
+        inputs,
+        viability: read_viability(lines)?,
+        rounding: required(lines, "rounding", "`up` or `down`", Rounding::parse)?,
+        half: required(lines, "half", "`up` or `down`", HalfRounding::parse)?,
+        satellites: Vec::new(),
+        pools: Vec::new(),
+    })
 }
 
 /// Reads a line `word <value>` if it comes next.
@@ -273,17 +274,10 @@ fn read_viability(lines: &mut Lines<'_>) -> Result<Vec<ViabilityStep>, LineError
         })
     };
     let steps = repeated(lines, "viability", parse_step, |step| step.min_delegates)?;
-    match steps.first() {
-        Some(step) if step.min_delegates.get() == 1 => check_whole_room(first_line, steps),
-        Some(_) | None => Err(LineError::new(first_line, "expected `viability 1 …` first")),
+    if steps.first().is_none_or(|it| it.min_delegates.get() != 1) {
+        return Err(LineError::new(first_line, "expected `viability 1 …` first"));
     }
-}
-
-/// R8: the whole room elects one delegate, so `whole-room` must apply to one delegate only.
-fn check_whole_room(
-    first_line: u32,
-    steps: Vec<ViabilityStep>,
-) -> Result<Vec<ViabilityStep>, LineError> {
+    // R8: the whole room elects one delegate, so `whole-room` must apply to one delegate only.
     let mut next_starts = steps.iter().skip(1).map(|step| step.min_delegates.get());
     for (line, step) in (first_line..).zip(&steps) {
         let until = next_starts.next();
@@ -344,7 +338,7 @@ fn read_pools(lines: &mut Lines<'_>) -> Result<Vec<Pool>, LineError> {
 fn check_districts(
     first_line: u32,
     pools: &[Pool],
-    national: &NationalRules,
+    national: &DelegateRule,
 ) -> Result<(), LineError> {
     for (line, pool) in (first_line..).zip(pools) {
         if let Some(district) = &pool.district
@@ -393,17 +387,19 @@ fn read_districts(
     repeated(lines, keyword, parse_row, |(district, _)| district.clone())
 }
 
-fn read_national(lines: &mut Lines<'_>) -> Result<Option<NationalRules>, LineError> {
+fn read_national(lines: &mut Lines<'_>) -> Result<Option<DelegateRule>, LineError> {
     let districts = read_districts(lines, "national district")?;
     if districts.is_empty() {
         return Ok(None);
     }
     let what = "a number of delegates";
-    Ok(Some(NationalRules {
+    let at_least = |text: &str| RequiredShare::new(true, Share::parse(text)?, Base::Votes);
+    Ok(Some(DelegateRule {
         districts,
         at_large: required(lines, "national at-large", what, Delegates::parse)?,
         party_leaders: required(lines, "national leaders", what, Delegates::parse)?,
-        threshold: required(lines, "national share", "a share", Share::parse)?,
+        threshold: Some(required(lines, "national share", "a share", at_least)?),
+        ..DelegateRule::default()
     }))
 }
 

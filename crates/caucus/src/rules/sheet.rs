@@ -5,7 +5,7 @@ use alloc::sync::Arc;
 use alloc::vec::Vec;
 
 use super::{
-    AwardRules, AwardVariant, ContestHeading, ContestRules, Group, HalfRounding, NationalRules,
+    AwardRules, AwardVariant, ContestHeading, ContestRules, DelegateRule, Group, HalfRounding,
     Pool, Rounding, ViabilityRule,
 };
 use crate::column::{Cell, Column};
@@ -24,7 +24,7 @@ pub struct SheetRules {
     pub(super) form: Form,
     pub(super) award: Option<AwardRules>,
     pub(super) groups: Vec<Group>,
-    pub(super) national: Option<NationalRules>,
+    pub(super) national: Option<DelegateRule>,
     /// Set if this is the sheet of one contest of several.
     pub(super) heading: Option<ContestHeading>,
     /// How many of the room's numbers all contests share. The `each` numbers follow them.
@@ -203,8 +203,8 @@ impl SheetRules {
         self.pools().iter().find(|pool| pool.id == *id)
     }
 
-    /// National delegates, if the contest allocates any.
-    pub const fn national_rules(&self) -> Option<&NationalRules> {
+    /// The national delegates of an award (R11). Their threshold is a share of state delegate equivalents.
+    pub const fn national_rules(&self) -> Option<&DelegateRule> {
         self.national.as_ref()
     }
 
@@ -212,7 +212,6 @@ impl SheetRules {
         self.award().map_or(Rounding::Up, |award| award.rounding)
     }
 
-    /// How x.5 delegates are rounded.
     pub fn half_rounding(&self) -> HalfRounding {
         self.award().map_or(HalfRounding::Up, |award| award.half)
     }

@@ -45,7 +45,8 @@ impl fmt::Display for ElectionRules {
         }
         writeln!(f, "national at-large {}", national.at_large)?;
         writeln!(f, "national leaders {}", national.party_leaders)?;
-        writeln!(f, "national share {}", national.threshold)
+        let mut threshold = national.threshold.iter();
+        threshold.try_for_each(|it| writeln!(f, "national share {}", it.share))
     }
 }
 

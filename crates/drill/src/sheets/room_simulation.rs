@@ -4,8 +4,7 @@ use std::collections::BTreeMap;
 
 use caucus::{
     Alignments, Award, AwardRules, AwardVariant, Chance, Delegates, Group, GroupId, People,
-    Reported, SheetRules, Threshold, Tie, TieToBreak, Unit, Viability, award, delegates_to_elect,
-    threshold,
+    Reported, SheetRules, Threshold, Tie, TieToBreak, Unit, award, delegates_to_elect, threshold,
 };
 
 use super::award_sheet::to_worksheet;
@@ -111,7 +110,7 @@ impl CaucusRoom {
     fn viable(&self, threshold: Threshold) -> Vec<GroupId> {
         let viable = |size: u64| {
             let size = People::new(size).unwrap_or_default();
-            threshold.viability(size) == Viability::Viable
+            threshold.people().is_some_and(|needed| size >= needed)
         };
         let groups = self.sizes.iter().filter(|(_, size)| viable(**size));
         groups.map(|(group, _)| group.clone()).collect()

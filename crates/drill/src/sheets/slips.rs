@@ -10,7 +10,6 @@ use crate::random::Random;
 
 #[derive(Debug, Clone, Copy, PartialEq, Eq, PartialOrd, Ord, Hash)]
 pub enum Slip {
-    /// More people at the end than at the beginning.
     PeopleJoined,
     /// A locked group has fewer people than it had.
     GroupShrank,

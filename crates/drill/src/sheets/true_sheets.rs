@@ -20,7 +20,6 @@ const ATTEMPTS: usize = 40;
 /// Each person is simulated, so a room's size needs a limit.
 const MAX_TURNOUT: u64 = 2_000;
 
-/// No generated sheet of a unit has passed the checks of the rules.
 #[derive(Debug, thiserror::Error)]
 #[error("none of {ATTEMPTS} sheets for `{unit}` passed the checks; the last failed with {finding}")]
 pub struct Unsatisfiable {

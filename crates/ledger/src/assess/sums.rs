@@ -93,7 +93,7 @@ fn replace_in_contest<T: Tables>(
     after: Option<CountedHead<'_>>,
 ) -> Result<(), ApplyError> {
     let contest = rules.contest_heading().map(|contest| contest.id);
-    let mut sums = ChangedSums::new(rules);
+    let mut sums = ChangedSums::default();
     let contributions = [before, after].map(|head| head.map(|head| head.contributions(rules)));
     for basis in Basis::ALL {
         let [before, after] = contributions.each_ref().map(|head| head.as_ref()?(basis));
@@ -101,23 +101,14 @@ fn replace_in_contest<T: Tables>(
             continue;
         }
         if let Some((unit, sheet)) = before {
-            sums.change(txn, (contest, basis), unit, &sheet, Sign::Remove)?;
+            sums.change(txn, rules, (contest, basis), unit, &sheet, Sign::Remove)?;
         }
         if let Some((unit, sheet)) = after {
-            sums.change(txn, (contest, basis), unit, &sheet, Sign::Add)?;
+            sums.change(txn, rules, (contest, basis), unit, &sheet, Sign::Add)?;
         }
     }
     sums.write(txn);
     let [before, after] = [before, after].map(|head| head?.area_under_review());
-    Ok(update_review_count(txn, contest, before, after)?)
-}
-
-fn update_review_count<T: Tables>(
-    txn: &mut Transaction<'_, T>,
-    contest: Option<ContestId>,
-    before: Option<Area>,
-    after: Option<Area>,
-) -> Result<(), Fault> {
     if before == after {
         return Ok(());
     }
@@ -152,9 +143,8 @@ struct CountyInputs {
 }
 
 /// The rows that one unit's move changes, each read once and written once.
-#[derive(Debug)]
-struct ChangedSums<'m> {
-    rules: &'m SheetRules,
+#[derive(Debug, Default)]
+struct ChangedSums {
     county_inputs: BTreeMap<CountyId, CountyInputs>,
     counties: BTreeMap<(SumsKey, CountyId), CountyTotal>,
     pools: BTreeMap<(SumsKey, PoolId), PoolTotal>,
@@ -162,26 +152,16 @@ struct ChangedSums<'m> {
     districts: BTreeMap<(SumsKey, Option<DistrictId>), PrecinctsTotal>,
 }
 
-impl<'m> ChangedSums<'m> {
-    const fn new(rules: &'m SheetRules) -> Self {
-        Self {
-            rules,
-            county_inputs: BTreeMap::new(),
-            counties: BTreeMap::new(),
-            pools: BTreeMap::new(),
-            districts: BTreeMap::new(),
-        }
-    }
-
+impl ChangedSums {
     fn change<T: Tables>(
         &mut self,
         txn: &Transaction<'_, T>,
+        rules: &SheetRules,
         sums_key: SumsKey,
         unit: &Unit,
         sheet: &BasisSheet,
         sign: Sign,
     ) -> Result<(), ApplyError> {
-        let rules = self.rules;
         match &unit.kind {
             UnitKind::Satellite { pool } => {
                 let key = (sums_key, pool.clone());
@@ -358,6 +338,7 @@ mod tests {
 
     #[test]
     fn taking_the_last_sheet_away_leaves_no_row() {
+        let site_count = |sums: &Totals| sums.pools.values().map(|it| it.unit_count).sum::<u64>();
         let unit = Unit::parse_line("unit S-1 satellite CD1 One").unwrap();
         let rules = ElectionRules::iowa_2020();
         let state = Memory::new();
@@ -366,7 +347,7 @@ mod tests {
         let unconfirmed_head = Some(reported_once(&unit, &sheet));
         replace_unit(&mut txn, &rules, None, unconfirmed_head).unwrap();
         for basis in Basis::ALL {
-            let units = read_sums(&txn, (None, basis)).unwrap().unit_count();
+            let units = site_count(&read_sums(&txn, (None, basis)).unwrap());
             assert_eq!(units, u64::from(basis != Basis::Verified), "{basis}");
         }
         let verified = unconfirmed_head.map(|unconfirmed_head| CountedHead {
@@ -374,12 +355,8 @@ mod tests {
             ..unconfirmed_head
         });
         replace_unit(&mut txn, &rules, unconfirmed_head, verified).unwrap();
-        assert_eq!(
-            read_sums(&txn, (None, Basis::Verified))
-                .unwrap()
-                .unit_count(),
-            1
-        );
+        let verified_sums = read_sums(&txn, (None, Basis::Verified)).unwrap();
+        assert_eq!(site_count(&verified_sums), 1);
         replace_unit(&mut txn, &rules, verified, None).unwrap();
         for basis in Basis::ALL {
             assert_eq!(read_sums(&txn, (None, basis)).unwrap(), Totals::default());

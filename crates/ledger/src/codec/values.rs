@@ -14,6 +14,7 @@ use tlog::{Frontier, Hash, KeyId, KeyName, LeafHash, LeafIndex};
 use super::{Codec, DecodeError, Reader, Writer, impl_codec};
 use crate::command::UnixMillis;
 use crate::outcome::{Head, LeafRef};
+use crate::rows::KeyText;
 
 /// Implements [`Codec`] for types of other modules.
 macro_rules! impl_codec_as {
@@ -45,12 +46,15 @@ impl_codec_as! {
     People: |it, writer| writer.number(it.get()), |reader| reader.number().map(Self::of_sum);
     Delegates: |it, writer| writer.number(it.get()), |reader| reader.number().map(Self::of_sum);
     KeyId: |it, writer| writer.fixed(it.as_bytes()), |reader| reader.fixed().map(Self::from_bytes);
+    KeyText: |it, writer| writer.text(&it.text), |reader| String::read(reader).map(Self::new);
     KeyName: |it, writer| writer.text(it.as_str()),
         |reader| Self::parse(reader.text()?).map_err(|_| "an invalid key name");
     UnitId: |it, writer| writer.text(it.as_str()),
         |reader| Self::parse(reader.text()?).map_err(|_| "an invalid unit id");
     FindingCode: |it, writer| writer.text(it.as_str()),
         |reader| Self::parse(reader.text()?).ok_or("an unknown finding code");
+    SumRow: |it, writer| writer.fixed(it.0.map(u64::to_be_bytes).as_flattened()),
+        |reader| Ok(Self([reader.number()?, reader.number()?, reader.number()?]));
     ScaledScore: |it, writer| it.lend_bytes(|bytes| writer.blob(bytes)),
         |reader| Self::from_bytes(reader.blob()?).ok_or("a delegate worth that is not a number");
     Unit: |it, writer| writer.fixed(it.to_line().as_bytes()),
@@ -151,16 +155,6 @@ impl<A: Codec, B: Codec> Codec for (A, B) {
 
     fn read(reader: &mut Reader<'_>) -> Result<Self, DecodeError> {
         Ok((A::read(reader)?, B::read(reader)?))
-    }
-}
-
-impl Codec for SumRow {
-    fn write(&self, writer: &mut Writer) {
-        writer.fixed(self.0.map(u64::to_be_bytes).as_flattened());
-    }
-
-    fn read(reader: &mut Reader<'_>) -> Result<Self, DecodeError> {
-        Ok(Self([reader.number()?, reader.number()?, reader.number()?]))
     }
 }
 

@@ -24,9 +24,7 @@ pub(crate) struct GateRow {
 /// Whether the result pages and feeds may show figures. Only an embargo closes the log.
 #[derive(Debug, Clone, Copy, PartialEq, Eq)]
 pub enum Release {
-    /// They may show them.
     Released,
-    /// They may not show them.
     Withheld,
 }
 

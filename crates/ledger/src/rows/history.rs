@@ -9,6 +9,7 @@ use receipt::leaf::Scope;
 use super::StatusRow;
 use crate::codec::{Codec, DecodeError, Reader, Writer, impl_codec};
 use crate::outcome::Head;
+use crate::tables::{Fault, Tables};
 
 /// Declares the events with their stable number and name.
 macro_rules! unit_events {
@@ -115,7 +116,8 @@ pub struct UnitChange {
 #[derive(Debug, Default)]
 pub(crate) struct PendingChanges {
     units: BTreeMap<UnitId, PendingChange>,
-    scope: Option<Scope>,
+    /// Set if the leaf is about a county or about everything.
+    pub(crate) scope: Option<Scope>,
 }
 
 #[derive(Debug, Default)]
@@ -139,32 +141,20 @@ impl PendingChanges {
         entry.states = Some((first_state, after));
     }
 
-    /// Records that the leaf is about a county or about everything.
-    pub(crate) fn set_leaf_scope(&mut self, scope: Scope) {
-        self.scope = Some(scope);
-    }
-
-    pub(crate) fn is_empty(&self) -> bool {
-        self.units.is_empty() && self.scope.is_none()
-    }
-
     /// The scopes whose trails include the leaf.
     pub(crate) fn scopes(&self) -> impl Iterator<Item = Scope> {
         let units = self.units.keys().cloned().map(Scope::Unit);
         units.chain(self.scope.clone())
     }
 
-    /// The changed units. `current_state` returns the current state of a unit whose state the leaf did not change.
-    pub(crate) fn changes<E>(
-        self,
-        mut current_state: impl FnMut(&UnitId) -> Result<UnitState, E>,
-    ) -> Result<Vec<UnitChange>, E> {
+    /// The changed units. The state of a unit that had only events is read from `tables`.
+    pub(crate) fn changes<T: Tables>(self, tables: &T) -> Result<Vec<UnitChange>, Fault> {
         let mut changes = Vec::with_capacity(self.units.len());
         for (unit, PendingChange { events, states }) in self.units {
             let (before, after) = if let Some(states) = states {
                 states
             } else {
-                let state = current_state(&unit)?;
+                let state = UnitState::from_status(&super::status(tables, &unit)?);
                 (state, state)
             };
             changes.push(UnitChange {

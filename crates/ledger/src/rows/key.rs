@@ -10,7 +10,7 @@ use receipt::leaf::{KeyPurpose, KeyReference};
 use tlog::{KeyError, LeafIndex, VerifierKey};
 
 use super::KEYS;
-use crate::codec::{Codec, DecodeError, Reader, Writer, impl_codec};
+use crate::codec::impl_codec;
 use crate::tables::{Fault, Tables};
 
 /// Whether a key may still sign for its place.
@@ -49,7 +49,7 @@ pub(crate) enum Revocation {
 
 /// A key as text. It is parsed when it first verifies a signature, because that takes longer than reading the whole
 /// row.
-#[derive(Debug)]
+#[derive(Debug, Clone)]
 pub(crate) struct KeyText {
     pub(crate) text: String,
     parsed: OnceBox<VerifierKey>,
@@ -82,12 +82,6 @@ impl KeyText {
     }
 }
 
-impl Clone for KeyText {
-    fn clone(&self) -> Self {
-        Self::new(self.text.clone())
-    }
-}
-
 impl PartialEq for KeyText {
     fn eq(&self, other: &Self) -> bool {
         self.text == other.text
@@ -95,16 +89,6 @@ impl PartialEq for KeyText {
 }
 
 impl Eq for KeyText {}
-
-impl Codec for KeyText {
-    fn write(&self, writer: &mut Writer) {
-        self.text.write(writer);
-    }
-
-    fn read(reader: &mut Reader<'_>) -> Result<Self, DecodeError> {
-        String::read(reader).map(Self::new)
-    }
-}
 
 impl KeyRow {
     pub(crate) fn new(vkey: String) -> Self {

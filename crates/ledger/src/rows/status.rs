@@ -2,13 +2,13 @@
 
 use alloc::vec::Vec;
 
-use caucus::{FindingCode, Refusal, Slot, Standing, UnitId, Worksheet};
+use caucus::{FindingCode, Refusal, Slot, Standing, Unit, UnitId, Worksheet};
 use receipt::Leaf;
 use tlog::{LeafHash, LeafIndex};
 
 use super::key::Signer;
 use super::row_key::RowKey;
-use super::{ATTESTS, OTHER_RECORDS, STATUSES, parsed_leaf, parsed_leaf_by_ref};
+use super::{ATTESTS, OTHER_RECORDS, STATUSES, UNITS, parsed_leaf, parsed_leaf_by_ref};
 use crate::codec::{DecodeError, impl_codec};
 use crate::outcome::{Head, LeafRef};
 use crate::tables::{ApplyError, Fault, Table, Tables, corrupt};
@@ -76,6 +76,16 @@ pub(crate) struct OtherRecordRow {
     pub(crate) hash: LeafHash,
     pub(crate) standing: RecordStanding,
     pub(crate) signers: Vec<Signer>,
+}
+
+impl OtherRecordRow {
+    pub(crate) fn new(hash: LeafHash, standing: RecordStanding, signers: &[Signer]) -> Self {
+        Self {
+            hash,
+            standing,
+            signers: signers.to_vec(),
+        }
+    }
 }
 
 /// How a recorded note beside the head relates to it.
@@ -202,16 +212,18 @@ pub(crate) fn status<T: Tables>(tables: &T, unit: &UnitId) -> Result<StatusRow, 
     Ok(STATUSES.get(tables, unit)?.unwrap_or_default())
 }
 
-/// The status and head of a unit whose head is the leaf `expected`. Refuses an act about another leaf as stale.
+/// A unit whose head is the leaf `expected`, with its status and that head. Refuses an act about another leaf as stale.
 pub(crate) fn require_head<T: Tables>(
     tables: &T,
     unit: &UnitId,
     expected: LeafHash,
-) -> Result<(StatusRow, HeadRow), ApplyError> {
+) -> Result<(Unit, StatusRow, HeadRow), ApplyError> {
     let status = status(tables, unit)?;
     let head = status.head.clone().filter(|row| row.leaf.hash == expected);
     let head = head.ok_or(Refusal::Stale)?;
-    Ok((status, head))
+    // A unit with a head is on the roster in force.
+    let unit = UNITS.get(tables, unit)?.ok_or(Refusal::Stale)?;
+    Ok((unit, status, head))
 }
 
 /// The unit's head, which every outcome about a unit includes.

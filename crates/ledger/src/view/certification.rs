@@ -191,8 +191,7 @@ impl<T: Tables> View<'_, T> {
         }
         // A first sheet of zeros changes no figure. A canary may send one for any unit that is worth nothing.
         let figures = |head: Option<Head>| -> Result<_, Fault> {
-            let sheet = head.map(|it| self.figures_of(&it)).transpose()?;
-            Ok(sheet.flatten().filter(|it| !it.is_zero()))
+            Ok(self.figures_of_optional(head)?.filter(|it| !it.is_zero()))
         };
         for (id, old_report) in old_reports {
             let current_report = match roster.unit(&id) {

@@ -11,6 +11,7 @@ use super::findings::{FindingState, UnitFinding};
 use super::{UnitView, View};
 use crate::rows::{self, UnitCounts};
 use crate::tables::{Fault, Tables};
+use crate::totals;
 
 impl<T: Tables> View<'_, T> {
     /// The view of one contest, or with `None` of the whole election. An unknown contest has no rules and no units.
@@ -67,11 +68,11 @@ impl<T: Tables> View<'_, T> {
                 disputed = disputed.saturating_add(self.includes_unit(&unit)?.into());
             }
         }
-        let under_review_counts = self.held_unit_counts()?.counties.into_values();
+        let held_units = totals::held_unit_counts(self.tables, self.contest)?.counties;
         Ok(UnitCounts {
             reported: unit_count(Basis::Reported)?,
             verified: unit_count(Basis::Verified)?,
-            held: under_review_counts.fold(0, u64::saturating_add),
+            held: held_units.into_values().fold(0, u64::saturating_add),
             disputed,
         })
     }

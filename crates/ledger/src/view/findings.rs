@@ -27,7 +27,6 @@ use crate::{added_groups, second_entry};
 #[derive(Debug, Clone, PartialEq, Eq)]
 pub struct UnitFinding {
     pub finding: Finding,
-    /// Whether it keeps the unit under review.
     pub state: FindingState,
 }
 

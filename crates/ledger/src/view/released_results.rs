@@ -1,7 +1,6 @@
 //! What the result pages may show.
 
 use alloc::collections::BTreeMap;
-use alloc::sync::Arc;
 use alloc::vec::Vec;
 
 use caucus::{Basis, ElectionRules, Results, Roster, Scale, Sign, Totals, Unit, UnitId, UnitKind};
@@ -53,14 +52,13 @@ impl<T: Tables> View<'_, T> {
     /// subtracted. So adding up takes time for the areas and for the acts about single units, not for every unit. The
     /// worth of a satellite site depends on the attendance of its whole pool, released or not.
     pub fn released_results(&self, basis: Basis) -> Result<Option<Results>, Fault> {
-        let Some(inputs) = self.result_inputs()? else {
+        let (Some(roster), Some(rules), Some(scale)) = (
+            self.of_contest(None).shared_roster()?,
+            self.shared_rules()?,
+            self.worth_scale()?,
+        ) else {
             return Ok(None);
         };
-        let ResultInputs {
-            roster,
-            rules,
-            scale,
-        } = &inputs;
         if rules.has_contests() {
             let mut contests = Vec::new();
             for contest_rules in rules.contests_in_order() {
@@ -71,42 +69,27 @@ impl<T: Tables> View<'_, T> {
             }
             return Ok(Some(Results::of_parts(basis, contests)));
         }
-        let sums = self.released_totals(basis, &inputs)?;
-        let results = sums.results(basis, roster.sections(), rules, scale);
-        Ok(Some(results.map_err(|_| TOO_LARGE)?.for_readers(roster)))
+        let sums = self.released_totals(basis, (&rules, &roster, &scale))?;
+        let results = sums.results(basis, roster.sections(), &rules, &scale);
+        Ok(Some(results.map_err(|_| TOO_LARGE)?.for_readers(&roster)))
     }
 
-    fn result_inputs(&self) -> Result<Option<ResultInputs>, Fault> {
-        let (Some(roster), Some(rules), Some(scale)) = (
-            self.of_contest(None).shared_roster()?,
-            self.shared_rules()?,
-            self.worth_scale()?,
-        ) else {
-            return Ok(None);
-        };
-        Ok(Some(ResultInputs {
-            roster,
-            rules,
-            scale,
-        }))
-    }
-
-    fn released_totals(&self, basis: Basis, inputs: &ResultInputs) -> Result<Totals, Fault> {
+    fn released_totals(&self, basis: Basis, inputs: ResultInputs<'_>) -> Result<Totals, Fault> {
+        let (rules, roster, scale) = inputs;
         let mut totals = self.totals(basis)?;
         let global_release = gate_release(rows::GATES.get(self.tables, &Scope::All)?);
         if global_release == Release::Withheld {
             totals.pools.clear();
         }
         let mut county_releases = BTreeMap::new();
-        for county in inputs.roster.sections() {
+        for county in roster.sections() {
             let release = gate_release(publish_gates::county_gate(self.tables, &county.id)?);
             if release == Release::Withheld {
                 totals.counties.remove(&county.id);
             }
             county_releases.insert(county.id.clone(), release);
         }
-        let context = (&**inputs.rules, &*inputs.roster, &inputs.scale);
-        let sums = Totals::of_areas(totals.counties, totals.pools, context);
+        let sums = Totals::of_areas(totals.counties, totals.pools, (rules, roster, scale));
         let mut sums = sums.map_err(|_| TOO_LARGE)?;
         for (scope, row) in rows::GATES.all(self.tables)? {
             let Scope::Unit(id) = scope else { continue };
@@ -132,33 +115,29 @@ impl<T: Tables> View<'_, T> {
         basis: Basis,
         unit: &Unit,
         release: Release,
-        inputs: &ResultInputs,
+        inputs: ResultInputs<'_>,
     ) -> Result<(), Fault> {
+        let (rules, roster, scale) = inputs;
         let status = rows::status(self.tables, &unit.id)?;
         let Some(head) = &status.head else {
             return Ok(());
         };
         let worksheet = rows::head_figures(self.tables, head)?;
         let head = CountedHead::new(unit, &worksheet, status.standing());
-        let Some((_, sheet)) = head.contribution(basis, &inputs.rules) else {
+        let Some((_, sheet)) = head.contribution(basis, rules) else {
             return Ok(());
         };
         let sign = match release {
             Release::Released => Sign::Add,
             Release::Withheld => Sign::Remove,
         };
-        let context = (&**inputs.rules, &*inputs.roster, &inputs.scale);
-        let result = sums.add_or_remove(unit, &sheet, context, sign);
+        let result = sums.add_or_remove(unit, &sheet, (rules, roster, scale), sign);
         result.map_err(|_| TOO_LARGE)
     }
 }
 
 /// The data that turns sums into results.
-struct ResultInputs {
-    roster: Arc<Roster>,
-    rules: Arc<ElectionRules>,
-    scale: Scale,
-}
+type ResultInputs<'a> = (&'a ElectionRules, &'a Roster, &'a Scale);
 
 const TOO_LARGE: Fault = corrupt(
     Table::CountyTotal,

@@ -16,11 +16,7 @@ pub enum RosterStatus {
     /// It was closed. Notes for it are strays.
     Closed { by: LeafIndex },
     /// It meets together with another unit. Notes for it are strays.
-    Merged {
-        by: LeafIndex,
-        /// The unit it meets with.
-        into: UnitId,
-    },
+    Merged { by: LeafIndex, into: UnitId },
 }
 
 /// A unit that has left the roster.

@@ -280,10 +280,7 @@ impl<T: Tables> View<'_, T> {
         Ok(false)
     }
 
-    pub(super) fn figures_of_optional(
-        &self,
-        head: Option<Head>,
-    ) -> Result<Option<Worksheet>, Fault> {
+    pub fn figures_of_optional(&self, head: Option<Head>) -> Result<Option<Worksheet>, Fault> {
         head.map_or(Ok(None), |head| self.figures_of(&head))
     }
 }

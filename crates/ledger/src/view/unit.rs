@@ -1,6 +1,6 @@
 //! Everything that is recorded about one unit.
 
-use alloc::collections::BTreeMap;
+use alloc::collections::{BTreeMap, BTreeSet};
 use alloc::vec::Vec;
 
 use caucus::{AwardByRules, FindingCode, Standing, Unit, UnitId, Worksheet};
@@ -25,10 +25,8 @@ pub struct UnitView {
     pub unit: Unit,
     pub roster_status: RosterStatus,
     pub standing: Standing,
-    /// Marks in addition to its standing.
-    pub marks: Marks,
+    pub marks: BTreeSet<Mark>,
     pub head: Option<Head>,
-    /// How its head came about.
     pub head_source: Option<HeadSource>,
     /// The head's figures as reported.
     pub worksheet: Option<Worksheet>,
@@ -53,46 +51,24 @@ pub struct UnitView {
     pub release: Release,
 }
 
-#[derive(Debug, Clone, Copy, PartialEq, Eq)]
-pub enum Mark {
-    Unset,
-    Set,
-}
-
-/// Marks in addition to a unit's standing. They describe what happened and decide nothing.
-#[derive(Debug, Clone, Copy, PartialEq, Eq)]
-pub struct Marks {
-    /// Its head is not the first record of its chain.
-    pub corrected: Mark,
-    /// A dispute is open.
-    pub disputed: Mark,
-    /// The party checked its sheet again.
-    pub recanvassed: Mark,
-    /// Its cards were counted again.
-    pub recounted: Mark,
-    /// The head's figures came after the close.
-    pub late: Mark,
-}
-
-impl Marks {
-    /// Those that are set, by name.
-    pub fn names(self) -> impl Iterator<Item = &'static str> {
-        let all = [
-            (self.corrected, "corrected"),
-            (self.disputed, "disputed"),
-            (self.recanvassed, "recanvassed"),
-            (self.recounted, "recounted"),
-            (self.late, "late"),
-        ];
-        all.into_iter()
-            .filter(|(mark, _)| mark.is_set())
-            .map(|(_, name)| name)
+caucus::words! {
+    /// A mark in addition to a unit's standing. It describes what happened and decides nothing.
+    pub Mark {
+        /// Its head is not the first record of its chain.
+        Corrected "corrected",
+        /// A dispute is open.
+        Disputed "disputed",
+        /// The party checked its sheet again.
+        Recanvassed "recanvassed",
+        /// Its cards were counted again.
+        Recounted "recounted",
+        /// The head's figures came after the close.
+        Late "late",
     }
 }
 
 #[derive(Debug, Clone, PartialEq, Eq)]
 pub struct HeadSource {
-    /// Whether it was submitted, taken or adopted.
     pub origin: HeadOrigin,
     /// The leaf whose figures count. It differs from the head if a review took the figures of another record.
     pub figures_leaf: LeafIndex,
@@ -104,7 +80,6 @@ pub struct HeadSource {
 #[derive(Debug, Clone, PartialEq, Eq)]
 pub struct OtherRecordView {
     pub leaf: LeafRef,
-    /// How it relates to the head.
     pub standing: RecordStanding,
     pub signers: Vec<Signer>,
 }
@@ -114,7 +89,6 @@ pub struct OtherRecordView {
 pub struct AttestView {
     pub leaf: LeafIndex,
     pub signer: Signer,
-    /// How it relates to the head.
     pub standing: AttestStanding,
 }
 
@@ -134,7 +108,6 @@ pub enum AttestStanding {
 #[derive(Debug, Clone, PartialEq, Eq)]
 pub struct DisputeView {
     pub leaf: LeafRef,
-    /// The head it was about.
     pub head_hash: LeafHash,
     pub signer: KeyReference,
     /// The leaf that answered it, and whether the claim was right. `None` while it is open.
@@ -156,16 +129,6 @@ impl UnitView {
         let is_answered = move |it: &&DisputeView| it.answer.is_some_and(|(leaf, _)| leaf == act);
         let answered_disputes = self.disputes.iter().filter(is_answered);
         answered_disputes.map(|it| it.leaf.index)
-    }
-}
-
-impl Mark {
-    pub const fn is_set(self) -> bool {
-        matches!(self, Self::Set)
-    }
-
-    const fn from_bool(is_set: bool) -> Self {
-        if is_set { Self::Set } else { Self::Unset }
     }
 }
 
@@ -197,8 +160,7 @@ impl<T: Tables> View<'_, T> {
 
     /// Whether the roster has or had the unit. Unlike [`View::unit`] it reads no other unit.
     pub fn knows_unit(&self, id: &UnitId) -> Result<bool, Fault> {
-        Ok(rows::UNITS.get(self.tables, id)?.is_some()
-            || rows::REMOVED_UNITS.get(self.tables, id)?.is_some())
+        rows::is_known_unit(self.tables, id)
     }
 
     /// All findings of a unit, those of its sheet first. Empty if the roster never had it.
@@ -251,15 +213,17 @@ impl<T: Tables> View<'_, T> {
         status: &StatusRow,
         disputes: &[DisputeView],
         recounts: &[RecountView],
-    ) -> Result<Marks, Fault> {
-        let has_kind = |kind| Mark::from_bool(recounts.iter().any(|count| count.kind == kind));
-        Ok(Marks {
-            corrected: Mark::from_bool(status.head().is_some_and(|head| head.seq > 1)),
-            disputed: Mark::from_bool(disputes.iter().any(|dispute| dispute.answer.is_none())),
-            recanvassed: has_kind(RecountKind::Recanvass),
-            recounted: has_kind(RecountKind::Recount),
-            late: Mark::from_bool(self.preceding_close(status)?.is_some()),
-        })
+    ) -> Result<BTreeSet<Mark>, Fault> {
+        let is_late = self.preceding_close(status)?.is_some();
+        let has_kind = |kind| recounts.iter().any(|count| count.kind == kind);
+        let has_mark = |mark: &Mark| match mark {
+            Mark::Corrected => status.head().is_some_and(|head| head.seq > 1),
+            Mark::Disputed => disputes.iter().any(|dispute| dispute.answer.is_none()),
+            Mark::Recanvassed => has_kind(RecountKind::Recanvass),
+            Mark::Recounted => has_kind(RecountKind::Recount),
+            Mark::Late => is_late,
+        };
+        Ok(Mark::ALL.into_iter().filter(has_mark).collect())
     }
 
     fn other_records(

@@ -3,7 +3,7 @@
 use pdf_writer::{Content, Name};
 use qrcode::canvas::{Canvas, MaskPattern};
 use qrcode::types::QrResult;
-use qrcode::{Color, EcLevel, Version, bits, ec};
+use qrcode::{Color, EcLevel, bits, ec};
 
 pub(crate) struct Drawing {
     /// The part that is being drawn.
@@ -72,10 +72,7 @@ impl QrImage {
         canvas.draw_all_functional_patterns();
         canvas.draw_data(&data, &correction);
         canvas.apply_mask(MaskPattern::LargeCheckerboard);
-        Ok(Self::of_squares(version, &canvas.into_colors()))
-    }
-
-    fn of_squares(version: Version, squares: &[Color]) -> Self {
+        let squares = canvas.into_colors();
         let half_byte = |square: Option<&Color>| square.map_or(0xF, |it| it.select(0, 0xF));
         let mut rows = Vec::new();
         for row in squares.chunks(version.width().unsigned_abs().into()) {
@@ -84,6 +81,6 @@ impl QrImage {
             rows.extend(bytes.collect::<Vec<u8>>().repeat(PIXELS_PER_SQUARE.into()));
         }
         let side = i32::from(version.width()) * i32::from(PIXELS_PER_SQUARE);
-        Self { side, rows }
+        Ok(Self { side, rows })
     }
 }

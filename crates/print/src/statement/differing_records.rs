@@ -103,8 +103,8 @@ impl DifferingRecords {
                 settlement = format!("{settlement}\nThe record's figures would change {outcome}.");
             }
             let mut kind = capitalise(&record.kind.to_string());
-            if matches!(source.leaf(record.leaf)?, Leaf::Submission(it) if it.is_call_without_code())
-            {
+            let leaf = source.view.parsed_leaf(record.leaf)?;
+            if matches!(&*leaf, Leaf::Submission(it) if it.is_call_without_code()) {
                 kind.push_str(" by telephone, without a code");
             }
             rows.push([
@@ -204,7 +204,7 @@ fn describe_settlement(
     record: &ContraryRecord,
     index: LeafIndex,
 ) -> Result<String, Fault> {
-    let leaf = source.leaf(index)?;
+    let leaf = source.view.parsed_leaf(index)?;
     let unit_view = source.view.unit(&record.unit.id)?;
     let disputes = unit_view
         .iter()
@@ -214,7 +214,7 @@ fn describe_settlement(
         .collect();
     let upheld = list_in_words(&disputes, "and");
     let upheld_text = format!("Reviewers upheld {upheld}, and made a correction");
-    let act = match (&leaf, leaf.kind()) {
+    let act = match (&*leaf, leaf.kind()) {
         (Leaf::CellCorrection(_), _) if disputes.is_empty() => "Reviewers made a correction",
         (Leaf::CellCorrection(_), _) => &upheld_text,
         (Leaf::Review(it), _) if it.decision == Decision::Accept => {

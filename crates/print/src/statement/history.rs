@@ -53,7 +53,7 @@ impl History {
             if !is_after_close && ROUTINE_HEADINGS.iter().any(|it| entry.starts_with(it)) {
                 continue;
             }
-            let leaf = source.leaf(index)?;
+            let leaf = view.parsed_leaf(index)?;
             let mut events = history.describe_act(source, index, &leaf)?;
             if is_after_close && Some(index) != certification_leaf {
                 events.extend(history.describe_close(source, index, &leaf, &rewinds)?);

@@ -6,11 +6,11 @@ use std::sync::Arc;
 use caucus::{Ranking, Sentence, Unit, UnitId, list_in_words};
 use files::dates::timestamp;
 use jiff::tz::TimeZone;
-use ledger::{Fault, Scenario, Table, Tables, View};
+use ledger::{Fault, Scenario, Tables, View};
 use receipt::Leaf;
 use results::page::area_name;
 use results::{Announcement, ContestResult, ElectionResult, LogHead};
-use tlog::{LeafIndex, UnixSeconds};
+use tlog::UnixSeconds;
 
 /// The facts of a statement. None may come from a clock, a checkpoint or the machine's settings.
 #[derive(Debug)]
@@ -74,15 +74,6 @@ impl<'v, T: Tables> StatementFacts<'v, T> {
             log_head,
             contests,
             is_multi_area,
-        })
-    }
-
-    pub(crate) fn leaf(&self, index: LeafIndex) -> Result<Leaf, Fault> {
-        let entry = self.view.leaf(index)?.unwrap_or_default();
-        let parsed = Leaf::parse_entry(&entry).map(|(leaf, _)| leaf);
-        parsed.map_err(|_| Fault::Corrupt {
-            table: Table::Leaf,
-            what: "a leaf cannot be read",
         })
     }
 

@@ -4,9 +4,11 @@ use std::collections::BTreeSet;
 use std::iter::once;
 
 use crate::pdf::statement::{Block, Column};
-use caucus::{Basis, Line, NationalDelegates, Ranking, ResultRow, SheetRules, Unit, UnitId};
+use caucus::{
+    Basis, Line, NationalDelegates, Ranking, ResultRow, SheetRules, Unit, UnitId, with_commas,
+};
 use ledger::{Fault, Tables};
-use results::{ContestResult, DelegatePart, Figures, LineOutcome, with_commas};
+use results::{ContestResult, DelegatePart, Figures, LineOutcome};
 
 use crate::statement::source::{Contest, StatementFacts, capitalise};
 

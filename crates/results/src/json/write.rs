@@ -306,7 +306,7 @@ pub(crate) fn unit_json<'a>(
         findings: row.findings.iter().map(|code| code.as_str()).collect(),
         head: row.report.head().map(|head| HeadRow {
             seq: head.seq,
-            leaf: head.leaf.get(),
+            leaf: head.index.get(),
             leaf_hash: head.hash.to_hex(),
         }),
         figures: figures.map(|figures| unit_figures(&publication.rules, figures)),

@@ -13,7 +13,6 @@ use serde::de::{DeserializeSeed, Deserializer, MapAccess, SeqAccess, Visitor};
 use super::check::is_xml_id;
 use super::{Problem, ProblemKind};
 
-/// The result of one pass.
 #[derive(Default)]
 pub(super) struct DocumentIndex<'a> {
     /// The class of each id; the last one if an id is repeated.

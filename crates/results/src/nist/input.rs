@@ -180,6 +180,14 @@ pub(super) struct VoteCounts<'a> {
     pub(super) count: &'a RawValue,
 }
 
+impl GpUnit {
+    /// The status of its counts as a whole.
+    pub(super) fn total_status(&self) -> Option<&str> {
+        let total = self.count_status.iter().find(|one| one.r#type == "total");
+        total.map(|one| one.status.as_str())
+    }
+}
+
 impl Text {
     pub(super) fn content(&self) -> &str {
         self.text.first().map_or("", |string| &string.content)

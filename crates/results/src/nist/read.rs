@@ -2,9 +2,10 @@
 //! `OtherType`.
 
 use caucus::{Basis, ColumnId};
+use ledger::Mark;
 
 use super::check::{check_contents, check_references};
-use super::input::{Contest, Election, File, GpUnit, Selection, Status, identifier_value};
+use super::input::{Contest, Election, File, GpUnit, Selection, identifier_value};
 use super::{
     BALLOTS, CONTEST_DISTRICT, EARLY, ELECTION, LEAF, LEAF_HASH, LOG_ROOT, LOG_SIZE, POOL,
     REGISTERED, REHEARSAL_PREFIX, REJECTED, SATELLITE, SHEET_VERSION, column_of,
@@ -13,7 +14,6 @@ use crate::Format;
 use crate::expected::{Column, ExpectedValues, Field, join_words};
 use crate::fault::{Difference, ExportFault};
 use crate::place::{Level, PlaceId, place_of};
-use crate::publication::Mark;
 
 /// Reads the document back, compares every value with the publication, and checks the rules of the format.
 pub(crate) fn verify(expected: &ExpectedValues<'_>, bytes: &[u8]) -> Result<(), ExportFault> {
@@ -136,11 +136,10 @@ impl ValueChecker<'_, '_> {
         self.check_optional(place, Field::LeafHash, identifier_value(LEAF_HASH))?;
         self.check_optional(place, Field::Leaf, identifier_value(LEAF))?;
         self.check_optional(place, Field::SheetVersion, identifier_value(SHEET_VERSION))?;
-        let statuses = Statuses(&gp_unit.count_status);
-        self.check(place, Field::Published, statuses.published())?;
-        self.check(place, Field::Standing, statuses.standing())?;
+        self.check(place, Field::Published, gp_unit.published())?;
+        self.check(place, Field::Standing, gp_unit.standing())?;
         let marks = Mark::ALL.into_iter();
-        let marks = join_words(marks.filter(|mark| statuses.status_of(mark.as_str()).is_some()));
+        let marks = join_words(marks.filter(|mark| gp_unit.status_of(mark.as_str()).is_some()));
         if !marks.is_empty() {
             self.check(place, Field::Marks, &marks)?;
         }
@@ -287,23 +286,20 @@ const ATTENDEES_CELL: Column<'_> = Column::Cell(Basis::Reported, ColumnId::ATTEN
 /// Statuses that are neither a column nor a mark.
 const SPECIAL_STATUSES: [&str; 3] = ["withheld", "second-entry", "under-review"];
 
-struct Statuses<'a>(&'a [Status]);
-
-impl Statuses<'_> {
+impl GpUnit {
     /// The status of this `OtherType`.
     fn status_of(&self, kind: &str) -> Option<&str> {
-        let mut all = self.0.iter();
-        all.find(|one| one.r#type == "other" && one.other_type == kind)
-            .map(|one| one.status.as_str())
+        let mut others = self.count_status.iter().filter(|one| one.r#type == "other");
+        Some(&others.find(|one| one.other_type == kind)?.status)
     }
 
     /// What is shown of the unit. `contradictory` if the statuses do not agree.
     fn published(&self) -> &'static str {
-        let total = self.0.iter().find(|one| one.r#type == "total");
-        let total = total.map(|one| one.status.as_str());
+        let total = self.total_status();
         let is_column =
             |kind: &str| !SPECIAL_STATUSES.contains(&kind) && Mark::parse(kind).is_none();
-        let mut columns = self.0.iter().filter(|one| is_column(&one.other_type));
+        let statuses = self.count_status.iter();
+        let mut columns = statuses.filter(|one| is_column(&one.other_type));
         if columns.any(|one| Some(one.status.as_str()) != total) {
             return "contradictory";
         }

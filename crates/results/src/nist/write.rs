@@ -1,9 +1,10 @@
 //! Writes the document of a publication.
 
 use std::borrow::Cow;
-use std::collections::{BTreeMap, HashMap};
+use std::collections::{BTreeMap, BTreeSet, HashMap};
 
 use caucus::{Cell, ColumnId, SheetRules, Standing, Unit, UnitKind};
+use ledger::Mark;
 use receipt::ElectionKind;
 
 use super::contests::{Contest, contest_name};
@@ -18,7 +19,7 @@ use super::{
 use crate::OfficialStatus;
 use crate::areas::{Area, areas, areas_of};
 use crate::place::{Level, PlaceId};
-use crate::publication::{Mark, Publication, PublishState, UnitRow};
+use crate::publication::{Publication, PublishState, UnitRow};
 
 pub(crate) fn write(publication: &Publication) -> Result<Vec<u8>, serde_json::Error> {
     let areas = areas(publication);
@@ -198,7 +199,7 @@ fn roster_gp_unit<'a>(rules: &SheetRules, unit: &'a Unit, row: &'a UnitRow) -> O
     let mut identifiers = vec![identifier("state-level", row.unit.as_str())];
     if let Some(head) = row.report.head() {
         identifiers.push(other_identifier(LEAF_HASH, head.hash.to_hex()));
-        identifiers.push(other_identifier(LEAF, head.leaf.to_string()));
+        identifiers.push(other_identifier(LEAF, head.index.to_string()));
         identifiers.push(other_identifier(SHEET_VERSION, head.seq.to_string()));
     }
     OutputGpUnit {
@@ -278,22 +279,15 @@ fn election<'a>(
 /// The numbers of the room for the released units, and their sums for areas.
 fn ballot_counts(publication: &Publication, areas: &[Area<'_>]) -> Vec<OutputBallotCounts> {
     let numbers = |name| sheet_wide_numbers(publication, areas, name);
-    let mut totals: BTreeMap<String, (Option<u64>, Option<u64>)> = BTreeMap::new();
-    for (place, cast) in numbers(BALLOTS) {
-        let (total_cast, _) = totals.entry(place).or_default();
-        *total_cast = Some(cast);
-    }
-    for (place, rejected_ballots) in numbers(REJECTED) {
-        let (_, total_rejected) = totals.entry(place).or_default();
-        *total_rejected = Some(rejected_ballots);
-    }
-    let totals = totals.into_iter();
-    let totals = totals.map(|(gp_unit_id, (cast, rejected))| OutputBallotCounts {
-        gp_unit_id,
+    let cast = BTreeMap::from_iter(numbers(BALLOTS));
+    let rejected = BTreeMap::from_iter(numbers(REJECTED));
+    let ids: BTreeSet<&String> = cast.keys().chain(rejected.keys()).collect();
+    let totals = ids.into_iter().map(|id| OutputBallotCounts {
+        gp_unit_id: id.clone(),
         r#type: "total",
         other_type: None,
-        ballots_cast: cast,
-        ballots_rejected: rejected,
+        ballots_cast: cast.get(id).copied(),
+        ballots_rejected: rejected.get(id).copied(),
     });
     let sheet_wide_columns = publication.rules.form().room_columns().iter();
     let other_counts = sheet_wide_columns.map(|column| column.id.as_str());

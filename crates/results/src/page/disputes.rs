@@ -182,8 +182,7 @@ impl DisputeLog {
         }
         let subject = match (leaf, decision) {
             (Leaf::Dispute(dispute), _) => {
-                let report = change.before.head.map(|head| view.figures_of(&head));
-                let report = report.transpose()?.flatten();
+                let report = view.figures_of_optional(change.before.head)?;
                 let claims = dispute.cells.into_iter().map(|claim| {
                     let reported_value = sheet_value(report.as_ref(), &claim);
                     (claim, reported_value.unwrap_or_default())

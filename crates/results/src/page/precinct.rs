@@ -182,13 +182,8 @@ impl PageSheet {
         let (Some(worksheet), Some(source)) = (&unit_view.worksheet, &unit_view.head_source) else {
             return Ok(None);
         };
-        let numbers = worksheet.cells().iter().map(|(cell, number)| {
-            let name = match &cell.group {
-                Some(group) => format!("{group} {}", cell.column),
-                None => cell.column.to_string(),
-            };
-            (name, *number)
-        });
+        let cells = worksheet.cells().iter();
+        let numbers = cells.map(|(cell, number)| (cell.to_string(), *number));
         let groups = worth_inputs.rules.groups().iter().map(|group| &group.id);
         let award = worth_inputs.rules.award();
         let recomputed_award = award.and(unit_view.recomputed_award.as_ref());
@@ -215,7 +210,7 @@ impl PageSheet {
                 .map(|(group, sde)| (group.to_string(), sde.decimal(SDE_DECIMALS)))
                 .collect(),
             by_rules: by_rules.collect(),
-            marks: unit_view.marks.names().collect(),
+            marks: unit_view.marks.iter().map(|it| it.as_str()).collect(),
             findings: findings(unit_view),
             figures_leaf: source.figures_leaf.get(),
             agreeing: unit_view.confirmations.iter().map(|it| it.get()).collect(),

@@ -51,14 +51,9 @@ impl Precincts {
     /// `view` must be the one from which the summary was read. It gives only the sheets, which a whole election with
     /// contests does not need.
     pub fn read<T: Tables>(view: &View<'_, T>, summary: &Summary) -> Result<Self, Fault> {
-        let sheets = summary
-            .rules
-            .only_contest()
-            .map(|_| summary.read_sheets(view));
-        Ok(Self::new(summary, &sheets.transpose()?.unwrap_or_default()))
-    }
-
-    fn new(summary: &Summary, sheets: &[Option<Worksheet>]) -> Self {
+        let contest = summary.rules.only_contest();
+        let sheets = contest.map(|_| summary.read_sheets(view));
+        let sheets = sheets.transpose()?.unwrap_or_default();
         let listed = |unit: &Unit, state| ListedUnit {
             id: unit.id.to_string(),
             name: unit.name.clone(),
@@ -67,7 +62,6 @@ impl Precincts {
             impossible: false,
             lead: None,
         };
-        let contest = summary.rules.only_contest();
         let units = summary.precincts().enumerate().map(|(index, it)| {
             let sheet = sheets.get(index).and_then(Option::as_ref);
             ListedUnit {
@@ -79,16 +73,14 @@ impl Precincts {
             }
         });
         let removed = summary.removed_units().map(|it| {
-            listed(
-                &it.unit,
-                it.merged_into.as_ref().map_or("closed", |_| "merged"),
-            )
+            let state = it.merged_into.as_ref().map_or("closed", |_| "merged");
+            listed(&it.unit, state)
         });
-        Self {
+        Ok(Self {
             tree_size: summary.state.log_head.size.get(),
             units: units.collect(),
             removed: removed.collect(),
-        }
+        })
     }
 }
 

@@ -120,8 +120,7 @@ impl UnitAct {
             let is_hidden = other.iter().chain([unit_view]).any(has_withheld_report);
             let reason = view.public_reason_of(index)?.filter(|_| !is_hidden);
             let was_shown = is_void && shown_since.is_some_and(|it| it.leaf.index < index);
-            let report = own_change.before.head.filter(|_| was_shown);
-            let figures = report.map_or(Ok(None), |head| view.figures_of(&head))?;
+            let figures = view.figures_of_optional(own_change.before.head.filter(|_| was_shown))?;
             acts.push(Self {
                 kind,
                 time: change.signed_at.unwrap_or_default().get(),
@@ -223,7 +222,7 @@ fn events<T: Tables>(
         // A record that comes while no report counts is compared with the next report.
         let mut unit_changes = trail.iter().skip(position).flat_map(|change| &change.units);
         let report = unit_changes.find_map(|it| it.before.head.or(it.after.head));
-        let figures_then = report.map_or(Ok(None), |head| view.figures_of(&head))?;
+        let figures_then = view.figures_of_optional(report)?;
         // A review that takes another record states no figures itself.
         let compared_with = |figures: &Option<Worksheet>| match (figures, &new_figures) {
             (Some(figures), Some(new_figures)) => caucus::differences(rules, figures, new_figures),
@@ -297,8 +296,7 @@ fn figures_after<T: Tables>(
     trail: &[LeafChange],
 ) -> Result<Option<Worksheet>, Fault> {
     let last = trail.iter().rev().find_map(|it| it.units.first());
-    let head = last.and_then(|it| it.after.head);
-    head.map_or(Ok(None), |head| view.figures_of(&head))
+    view.figures_of_optional(last.and_then(|it| it.after.head))
 }
 
 /// The cells that a leaf states with other figures. Empty for a leaf without figures.

@@ -6,9 +6,9 @@ use caucus::{
     AwardByRules, Basis, Cell, ColumnId, ElectionId, FindingCode, Scale, Standing, Totals, UnitId,
     Worksheet, findings, recompute_award, unit_sdes,
 };
+use ledger::{Head, Mark};
 use results::{
-    Day, Figures, Head, Issuer, LogHead, Mark, Moment, OfficialStatus, Publication, ShownReport,
-    UnitRow,
+    Day, Figures, Issuer, LogHead, Moment, OfficialStatus, Publication, ShownReport, UnitRow,
 };
 use testkit::Night;
 use tlog::{LeafHash, LeafIndex, TreeSize, sha256};
@@ -83,7 +83,7 @@ pub(crate) fn publication(night: &Night, stage: impl Fn(usize) -> UnitStage) -> 
             abbreviation: "EX".to_owned(),
             state: "Example State".to_owned(),
         },
-        day: Day::new(2030, 2, 3).unwrap(),
+        day: Day::parse("2030-02-03").unwrap(),
         generated_at: Moment::from_unix(1_896_405_300).unwrap(),
         build: "tally 0.0.0".to_owned(),
         rules_hash: sha256(night.rules.to_string().as_bytes()),
@@ -168,7 +168,7 @@ fn report(
     position: usize,
 ) -> ShownReport {
     let head = Head {
-        leaf: LeafIndex::new(u64::try_from(position).unwrap() + 1),
+        index: LeafIndex::new(u64::try_from(position).unwrap() + 1),
         hash: LeafHash::from_hash(sha256(id.as_str().as_bytes())),
         seq: u64::try_from(position % 3).unwrap() + 1,
     };

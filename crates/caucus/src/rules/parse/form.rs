@@ -152,16 +152,7 @@ pub(super) fn read_award(lines: &mut Lines<'_>, form: &Form) -> Result<AwardRule
         first: required(lines, "uses first", "a sum of `column` lines", group_sum)?,
         last: required(lines, "uses final", "a sum of `column` lines", group_sum)?,
     };
-    let (viability, rounding, half) = read_thresholds(lines)?;
-    Ok(AwardRules {
-        variant,
-        inputs,
-        viability,
-        rounding,
-        half,
-        satellites: Vec::new(),
-        pools: Vec::new(),
-    })
+    read_thresholds(lines, variant, inputs)
 }
 
 /// Checks that a sheet with these groups has at most [`MAX_CELLS`] cells, and that no group has the id `-`, which means

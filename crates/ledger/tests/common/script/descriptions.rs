@@ -1,7 +1,7 @@
 //! The results in a script: outcomes, and the state of units and of the night.
 
 use caucus::{Refusal, UnitId};
-use ledger::{Effect, FindingState, LeafChange, Marks, Outcome, Release, RosterStatus, View};
+use ledger::{Effect, FindingState, LeafChange, Mark, Outcome, Release, RosterStatus, View};
 
 use super::ScriptStage;
 
@@ -34,23 +34,8 @@ impl ScriptStage {
         if let Some(review) = view.acceptance_leaf {
             words.push(format!("accepted={}", review.get()));
         }
-        let Marks {
-            corrected: _,
-            disputed,
-            recanvassed,
-            recounted,
-            late,
-        } = view.marks;
-        for (mark, word) in [
-            (disputed, "disputed"),
-            (recanvassed, "recanvassed"),
-            (recounted, "recounted"),
-            (late, "late"),
-        ] {
-            if mark.is_set() {
-                words.push(word.to_string());
-            }
-        }
+        let marks = view.marks.iter().filter(|it| **it != Mark::Corrected);
+        words.extend(marks.map(ToString::to_string));
         if view.release == Release::Released {
             words.push("released".to_string());
         }

@@ -5,7 +5,7 @@ use std::iter;
 
 use caucus::ColumnId;
 
-use super::tree::{UnitTree, total_status};
+use super::tree::UnitTree;
 use super::{Problem, ProblemKind};
 use crate::nist::input::{Contest, DeviceClass, Election, Selection};
 use crate::nist::{ATTENDEES, other_type};
@@ -243,7 +243,7 @@ fn check_complete(
         let is_in_district = district_units.contains(&position);
         for (count_type, units) in units_by_type {
             let has_cell = units.contains(unit.id.as_str());
-            let (problem, what) = match total_status(unit) {
+            let (problem, what) = match unit.total_status() {
                 Some("completed") if is_in_district && !has_cell => {
                     (ProblemKind::MissingCell, "is completed and has no")
                 }

@@ -5,7 +5,6 @@ use std::collections::{BTreeSet, HashMap};
 use super::{Problem, ProblemKind};
 use crate::nist::input::{File, GpUnit};
 
-/// All reporting units by id.
 pub(super) struct UnitTree<'a> {
     /// Each with its position in `sorted_units`.
     units: HashMap<&'a str, (usize, &'a GpUnit)>,
@@ -112,7 +111,7 @@ impl<'a> UnitTree<'a> {
 
     fn completed_count(&self, leaves: &BTreeSet<usize>) -> usize {
         let units = leaves.iter().filter_map(|it| self.sorted_units.get(*it));
-        let completed_units = units.filter(|unit| total_status(unit) == Some("completed"));
+        let completed_units = units.filter(|unit| unit.total_status() == Some("completed"));
         completed_units.count()
     }
 
@@ -148,12 +147,6 @@ impl<'a> UnitTree<'a> {
             }
         }
     }
-}
-
-/// The status of a unit's counts as a whole.
-pub(super) fn total_status(unit: &GpUnit) -> Option<&str> {
-    let total = unit.count_status.iter().find(|one| one.r#type == "total");
-    total.map(|one| one.status.as_str())
 }
 
 fn check_status(file: &File<'_>, is_complete: bool, problems: &mut Vec<Problem>) {
