@@ -23,20 +23,13 @@ caucus::words! {
 
 macro_rules! codes {
     ($(#[doc = $doc:literal] $code:ident = $name:literal, $weight:ident;)+) => {
-        /// What a warning is about. Later nodes may send other codes; a client then shows their text.
-        #[derive(Debug, Clone, Copy, PartialEq, Eq)]
-        pub enum Code {
-            $(#[doc = $doc] $code,)+
+        caucus::words! {
+            /// What a warning is about. Its name on the wire never changes. Later nodes may send other codes; a client
+            /// then shows their text.
+            pub Code { $(#[doc = $doc] $code $name,)+ }
         }
 
         impl Code {
-            pub const ALL: &'static [Self] = &[$(Self::$code,)+];
-
-            /// Its name on the wire. It never changes.
-            pub const fn as_str(self) -> &'static str {
-                match self { $(Self::$code => $name,)+ }
-            }
-
             /// The weight with which this release sends it.
             pub const fn weight(self) -> Weight {
                 match self { $(Self::$code => Weight::$weight,)+ }
@@ -45,10 +38,6 @@ macro_rules! codes {
             /// Its row in the manual.
             pub const fn meaning(self) -> &'static str {
                 match self { $(Self::$code => $doc.trim_ascii(),)+ }
-            }
-
-            pub fn parse(name: &str) -> Option<Self> {
-                Self::ALL.iter().copied().find(|code| code.as_str() == name)
             }
         }
     };

@@ -42,17 +42,14 @@ pub enum Command {
     SecurityKeySignIn {
         /// The text of a [`NewSession`](crate::NewSession).
         text: String,
-        /// The security key's signature.
         touch: KeyAssertion,
     },
     /// A person signs in with a security key that one node has checked. This is enough for people whose card is
     /// unproven.
     #[serde(rename = "vouched")]
     VouchedSignIn {
-        /// The owner of the security key.
         person: PersonNumber,
         session: SecretHash,
-        /// Name of the desk or tablet.
         station: String,
     },
     /// A desk without a card asks a supervisor for admission.
@@ -60,9 +57,7 @@ pub enum Command {
     AskAdmission {
         /// The session that begins on admission.
         session: SecretHash,
-        /// Name of the desk or tablet.
         station: String,
-        /// Name of the person at the desk.
         name: String,
         /// The code that the person tells the supervisor.
         code: String,

@@ -21,7 +21,6 @@ pub(crate) const PROPOSALS: RowKind<Proposal> = RowKind::new("work/proposal/");
 /// Most notes that may wait at the same time. Withholding everything takes one for each scope that was published by name.
 const MAX_PROPOSALS: usize = 2_000;
 
-/// A note that one publisher has signed.
 #[derive(Debug, Clone, PartialEq, Eq, Serialize, Deserialize)]
 pub(crate) struct Proposal {
     /// The SHA-256 of the note's text, as hex digits.

@@ -425,12 +425,10 @@ impl<'a, T: Tables> Headquarters<'a, T> {
         CommandError::split_refusal(question.map(|question| question.unit))
     }
 
-    /// When all personal data was deleted, if it was.
     pub fn deletions(&self) -> Result<Option<Deletions>, Fault> {
         self.rows.get(DELETIONS, "")
     }
 
-    /// Why the personal data cannot be deleted yet.
     pub fn deletion_blocker(&self) -> Result<Option<String>, Fault> {
         self.rows.deletion_blocker()
     }

@@ -183,7 +183,6 @@ impl Check {
         }
     }
 
-    /// A missing item, with how to fix it.
     pub fn missing(topic: Topic, evidence: impl Into<String>, remedy: impl Into<String>) -> Self {
         Self {
             topic,

@@ -16,7 +16,6 @@ use crate::table::{
     with_tabs_as_counties,
 };
 
-/// A list of chairs whose columns are guessed.
 #[derive(Debug)]
 pub struct ChairFile<'f> {
     file: &'f Path,
@@ -57,7 +56,6 @@ impl<'f> ChairFile<'f> {
         })
     }
 
-    /// The guess, for a person to confirm.
     pub fn guessed_columns(&self) -> GuessedColumns {
         GuessedColumns::new(&self.table, &self.columns, ColumnKind::OF_CHAIRS)
     }

@@ -95,11 +95,17 @@ impl Problem {
 }
 
 #[cfg(test)]
-fn table_of(text: &str, kinds: &[ColumnKind]) -> spreadsheet::Table {
-    let file = tempfile::NamedTempFile::new().unwrap();
-    std::fs::write(&file, text).unwrap();
-    spreadsheet::Table::read_any(file.path(), None, |cell| {
-        Columns::header_match(kinds, cell, &[])
-    })
-    .unwrap()
+mod tests {
+    use spreadsheet::Table;
+
+    use super::{ColumnKind, Columns};
+
+    pub(super) fn table_of(text: &str, kinds: &[ColumnKind]) -> Table {
+        let file = tempfile::NamedTempFile::new().unwrap();
+        std::fs::write(&file, text).unwrap();
+        Table::read_any(file.path(), None, |cell| {
+            Columns::header_match(kinds, cell, &[])
+        })
+        .unwrap()
+    }
 }

@@ -111,7 +111,7 @@ impl FoundFileKind {
             }
             return Some(Self::Folder);
         }
-        let text = match text::decode(&disk::read_input(path).ok()??) {
+        let text = match text::decode(&disk::read_up_to(path, disk::LARGEST_INPUT).ok()??) {
             Ok(text) => text,
             Err(NotText::Workbook) => return Some(Self::Workbook),
             Err(NotText::Encoding { .. } | NotText::ZeroByte { .. }) => return None,

@@ -19,7 +19,6 @@ use crate::{Warn, names};
 
 const MAX_LISTED: usize = 8;
 
-/// A list of precincts whose columns are guessed.
 #[derive(Debug)]
 pub struct PrecinctFile<'a> {
     file: &'a Path,
@@ -95,7 +94,6 @@ impl<'a> PrecinctFile<'a> {
         (!self.columns.uses(index)).then(|| Columns::label(&self.table, index))
     }
 
-    /// The guess, for a person to confirm.
     pub fn guessed_columns(&self) -> GuessedColumns {
         let mut kinds = self.night_kind.column_kinds().to_vec();
         kinds.extend(self.contests.as_ref().map(|_| ColumnKind::Contests));

@@ -95,7 +95,6 @@ fn filled_columns(table: &Table) -> impl Iterator<Item = usize> {
 pub struct GuessedColumns {
     /// The meaning, the column's name, and its value in the first row.
     pub found: Vec<[String; 3]>,
-    /// The names of the other columns.
     pub unused_names: Vec<String>,
 }
 

@@ -19,7 +19,6 @@ use crate::lines::{Lines, check_canonical};
 
 const HEADING: &str = "precinct-tally/freeze/v1";
 const ANY_BUILD: &str = "*";
-/// Maximum length of a build's name in bytes.
 const MAX_NAME_LEN: usize = 64;
 
 /// The name of a build, as `tally-node --version` prints it.
@@ -38,7 +37,6 @@ pub enum AllowedBuilds {
 #[display("{HEADING}\n{header}builds {builds}\n")]
 pub struct BuildFreeze {
     pub header: Header,
-    /// The builds that may take part.
     pub builds: AllowedBuilds,
 }
 

@@ -18,7 +18,7 @@ use tlog::{Hash, LeafIndex, SignedNote, sha256};
 
 use crate::election::Election;
 use crate::fingerprint::Fingerprint;
-use crate::leaf::{Amend, LeafKind};
+use crate::leaf::LeafKind;
 use crate::proof_file::UnverifiedReceipt;
 
 pub use error::BundleError;
@@ -61,7 +61,7 @@ impl Bundle {
                     receipt: None,
                 });
             } else if let Ok(receipt) = UnverifiedReceipt::parse(&file)
-                && !Amend::has_heading(receipt.entry())
+                && !LeafKind::Amend.is_heading_of(receipt.entry())
             {
                 receipts.insert(sha256(receipt.entry()), (receipt.index(), file));
             } else {
@@ -79,7 +79,6 @@ impl Bundle {
 }
 
 impl Election {
-    /// Verifies a bundle against the pinned fingerprint.
     pub fn open(bundle: &Bundle, fingerprint: Fingerprint) -> Result<Self, BundleError> {
         Self::open_reusing(bundle, fingerprint, None)
     }

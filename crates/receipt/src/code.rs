@@ -16,10 +16,8 @@ use tlog::{Hash, LeafHash, crockford, sha256};
 pub enum BadCode {
     #[error("a code has 18 letters and digits, a fingerprint 34")]
     Length,
-    /// A character that no code contains.
     #[error("`{0}` does not occur in a code")]
     Symbol(char),
-    /// The check bits do not match the rest.
     #[error("the code was misread: its check letters do not fit")]
     WrongCheckBits,
 }
@@ -213,11 +211,8 @@ pub(crate) fn decode<const BYTES: usize>(text: &str) -> Result<[u8; BYTES], BadC
     if symbols != length {
         return Err(BadCode::Length);
     }
-    if check_bits(&bytes) == pending & 0x3ff {
-        Ok(bytes)
-    } else {
-        Err(BadCode::WrongCheckBits)
-    }
+    (check_bits(&bytes) == pending & 0x3ff).ok_or(BadCode::WrongCheckBits)?;
+    Ok(bytes)
 }
 
 #[cfg(test)]

@@ -79,10 +79,8 @@ enum Signer {
 /// Why a receipt has no short form, or a text is not a short receipt.
 #[derive(Debug, Clone, Copy, PartialEq, Eq, thiserror::Error)]
 pub enum CompactError {
-    /// The text does not begin with `PT1:`.
     #[error("a receipt's QR code begins with `PT1:`")]
     WrongPrefix,
-    /// The text or its bytes do not match the form.
     #[error("the text of the QR code is cut short or was changed")]
     Malformed,
     /// It is of another election, or of another instance of this one.
@@ -91,7 +89,6 @@ pub enum CompactError {
     /// No version of the bundle's manifests has the keys that it refers to.
     #[error("the QR code refers to keys that this bundle does not have")]
     UnknownKeys,
-    /// The given report is not the one that the code identifies.
     #[error("the note is not the report that the QR code names")]
     OtherEntry,
     /// A log of more than 2^32 leaves, or an ordinal beyond the form.
@@ -162,11 +159,8 @@ impl CompactReceipt {
         let bytes = base45::decode(body).map_err(|_| CompactError::Malformed)?;
         let receipt = Self::read(&mut ByteReader(&bytes)).ok_or(CompactError::Malformed)?;
         // Each content has exactly one text.
-        if receipt.to_text() == text {
-            Ok(receipt)
-        } else {
-            Err(CompactError::Malformed)
-        }
+        (receipt.to_text() == text).ok_or(CompactError::Malformed)?;
+        Ok(receipt)
     }
 
     fn read(reader: &mut ByteReader<'_>) -> Option<Self> {
@@ -356,7 +350,6 @@ impl Signer {
     }
 }
 
-/// The signer of a line, by the manifest's keys.
 fn signer_of(version: &Version, line: &SignatureLine) -> Option<Signer> {
     let manifest = version.manifest();
     for node in &manifest.nodes {

@@ -20,7 +20,6 @@ pub struct Election {
     edits: Vec<AppliedEdit>,
 }
 
-/// One version of the manifest, verified, with its files.
 #[derive(Debug, Clone)]
 pub struct Version {
     pub(crate) manifest: Manifest,

@@ -98,10 +98,17 @@ impl LeafKind {
         Self::parse(name)
     }
 
+    /// Whether an entry begins like a leaf of this kind. It may still be malformed.
+    pub fn is_heading_of(self, entry: &[u8]) -> bool {
+        let rest = entry.strip_prefix(b"precinct-tally/");
+        let rest = rest.and_then(|rest| rest.strip_prefix(self.as_str().as_bytes()));
+        rest.is_some_and(|rest| rest.starts_with(b"/v1\n"))
+    }
+
     /// The size limits of a note that begins with these bytes. They apply before parsing, so that refusing
     /// junk is cheap.
     pub fn limits(entry: &[u8]) -> Limits {
-        if entry.starts_with(b"precinct-tally/manifest/v1\n") {
+        if Self::Manifest.is_heading_of(entry) {
             Limits::MANIFEST
         } else {
             Limits::NOTE
@@ -110,10 +117,12 @@ impl LeafKind {
 }
 
 /// The content of a leaf. [`LeafKind`] says what each kind is for.
-#[derive(Debug, Clone, PartialEq, Eq)]
+#[derive(Debug, Clone, PartialEq, Eq, derive_more::From)]
 pub enum Leaf {
+    #[from(Manifest)]
     Manifest(Box<Manifest>),
     Activate(Activate),
+    #[from(Submission)]
     Submission(Box<Submission>),
     Attest(Box<Attest>),
     Review(Review),
@@ -154,7 +163,7 @@ impl Leaf {
     /// Reads the exact bytes of a leaf of the tree: a signed note, or the bare text of derived totals. Also
     /// returns the signed note, if there is one.
     pub fn parse_entry(entry: &[u8]) -> Result<(Self, Option<SignedNote>), LineError> {
-        if entry.starts_with(b"precinct-tally/totals/v1\n") {
+        if LeafKind::Totals.is_heading_of(entry) {
             // The limit is that of a manifest, because each of 64 groups has a fraction of hundreds of
             // digits.
             check_size(entry, Limits::MANIFEST)?;
@@ -373,7 +382,6 @@ macro_rules! signed_leaves {
                 self
             }
 
-            /// Writes the lines after the header.
             fn write_body(&self, f: &mut fmt::Formatter<'_>) -> fmt::Result {
                 match self {
                     $(Self::$kind(leaf) => leaf.write(f),)+
@@ -430,19 +438,15 @@ fn check_size(entry: &[u8], limits: Limits) -> Result<(), LineError> {
 /// Refuses signature lines that are not strictly ascending by name and key id, so that the same signatures
 /// always have one order.
 fn check_signature_order(note: &SignedNote) -> Result<(), LineError> {
-    let keys = || note.signatures().iter().map(|line| (&line.name, line.id));
-    let unsorted_position = keys()
-        .zip(keys().skip(1))
-        .position(|(before, after)| before >= after);
-    match unsorted_position {
-        None => Ok(()),
-        Some(position) => {
-            // The text's lines and an empty line come before the first signature.
-            let offset = note.text().matches('\n').count().saturating_add(1);
-            let line = line_at(2, offset.saturating_add(position));
-            Err(LineError::new(line, "signature lines ascend by name"))
-        }
-    }
+    let mut pairs = note.signatures().array_windows::<2>();
+    let unsorted = pairs.position(|[one, next]| (&one.name, one.id) >= (&next.name, next.id));
+    let Some(position) = unsorted else {
+        return Ok(());
+    };
+    // The text's lines and an empty line come before the first signature.
+    let offset = note.text().matches('\n').count().saturating_add(1);
+    let line = line_at(2, offset.saturating_add(position));
+    Err(LineError::new(line, "signature lines ascend by name"))
 }
 
 impl fmt::Display for Leaf {
@@ -452,17 +456,5 @@ impl fmt::Display for Leaf {
             header.fmt(f)?;
         }
         self.write_body(f)
-    }
-}
-
-impl From<Submission> for Leaf {
-    fn from(submission: Submission) -> Self {
-        Self::Submission(Box::new(submission))
-    }
-}
-
-impl From<Manifest> for Leaf {
-    fn from(manifest: Manifest) -> Self {
-        Self::Manifest(Box::new(manifest))
     }
 }

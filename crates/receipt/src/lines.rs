@@ -60,7 +60,6 @@ impl<'t> Lines<'t> {
         self.number
     }
 
-    /// An error about the line that is read next.
     pub(crate) fn error(&self, what: impl Into<String>) -> LineError {
         LineError::new(self.number, what)
     }
@@ -123,13 +122,9 @@ impl<'t> Lines<'t> {
         is_next
     }
 
-    /// Takes a line that must be exactly this one.
     pub(crate) fn expect_line(&mut self, line: &str) -> Result<(), LineError> {
-        if self.take_flag(line) {
-            Ok(())
-        } else {
-            Err(self.error(alloc::format!("expected `{line}`")))
-        }
+        let is_next = self.take_flag(line);
+        is_next.ok_or_else(|| self.error(alloc::format!("expected `{line}`")))
     }
 
     /// Takes every line with this keyword, at most `limit`.
@@ -161,10 +156,8 @@ impl<'t> Lines<'t> {
     ) -> Result<Vec<T>, LineError> {
         let first_line = self.number;
         let pairs = self.repeated(keyword, shape, limit, &mut read)?;
-        let unsorted_position = pairs
-            .iter()
-            .zip(pairs.iter().skip(1))
-            .position(|((before, _), (after, _))| before >= after);
+        let mut neighbours = pairs.array_windows::<2>();
+        let unsorted_position = neighbours.position(|[(before, _), (after, _)]| before >= after);
         if let Some(position) = unsorted_position {
             let line = line_at(first_line, position.saturating_add(1));
             let what = alloc::format!("the `{keyword}` lines must ascend, each one once");
@@ -187,7 +180,6 @@ impl<'t> Lines<'t> {
         self.sorted_list(keyword, shape, limit, read)
     }
 
-    /// Refuses any line that is left.
     pub(crate) fn end(&self) -> Result<(), LineError> {
         match self.next {
             None => Ok(()),
@@ -201,10 +193,8 @@ impl<'t> Lines<'t> {
 
 /// Refuses a text that differs from the one that its content writes.
 pub(crate) fn check_canonical(canonical_text: &str, text: &str) -> Result<(), LineError> {
-    if canonical_text != text {
-        return Err(LineError::new(1, "not the canonical form of its content"));
-    }
-    Ok(())
+    let is_canonical = canonical_text == text;
+    is_canonical.ok_or_else(|| LineError::new(1, "not the canonical form of its content"))
 }
 
 /// Exactly `N` fields between single spaces.
@@ -224,7 +214,6 @@ pub(crate) fn split_fields<const N: usize>(line: &str) -> Option<[&str; N]> {
     rest.is_none().then_some(fields)
 }
 
-/// The text before and after the byte at `at`.
 fn split_around(text: &str, at: usize) -> Option<(&str, &str)> {
     let (before, after) = text.split_at_checked(at)?;
     Some((before, after.get(1..)?))

@@ -51,7 +51,6 @@ struct SignerGroup {
     members: Vec<String>,
 }
 
-/// How many members of a group are enough.
 #[derive(Debug, Clone, Copy, PartialEq, Eq, derive_more::Display)]
 enum Threshold {
     #[display("all")]
@@ -61,9 +60,10 @@ enum Threshold {
     Count(usize),
 }
 
-#[derive(Debug, Clone, PartialEq, Eq)]
+#[derive(Debug, Clone, PartialEq, Eq, derive_more::Display)]
 enum Quorum {
     /// The log's own signature is enough.
+    #[display("none")]
     NoWitness,
     Named(String),
 }
@@ -71,13 +71,11 @@ enum Quorum {
 /// The result of checking a checkpoint's signature lines against one policy.
 #[derive(Debug, Clone, Default, PartialEq, Eq)]
 pub struct Evaluation {
-    /// Log keys whose signature verifies.
     pub verified_log_keys: BTreeSet<VerifierKey>,
     /// Witnesses whose cosignature verifies, by the policy's names, and when they signed.
     pub cosigners: BTreeMap<String, UnixSeconds>,
     /// Lines of keys that the policy names, but that do not verify or are repeated.
     pub failing_lines: Vec<SignatureLine>,
-    /// Lines of keys that the policy does not name.
     pub unknown_lines: Vec<SignatureLine>,
     /// Whether a log signed and the quorum is met. Failing lines are ignored here.
     pub has_log_and_quorum: bool,
@@ -210,10 +208,7 @@ impl fmt::Display for Policy {
         for group in &self.groups {
             write!(f, "{group}")?;
         }
-        match &self.quorum {
-            Quorum::NoWitness => writeln!(f, "quorum none"),
-            Quorum::Named(name) => writeln!(f, "quorum {name}"),
-        }
+        writeln!(f, "quorum {}", self.quorum)
     }
 }
 

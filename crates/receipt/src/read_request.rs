@@ -16,7 +16,6 @@ use crate::lines::Lines;
 
 const HEADING: &str = "precinct-tally/read/v1";
 
-/// How long a request can be valid.
 const MAX_SECONDS: u64 = 600;
 
 /// Clients take the time from one node. The clock of another may be this far behind.
@@ -27,30 +26,23 @@ const SKEW_SECONDS: u64 = 60;
 #[display("{HEADING}\n{header}until {expires_at}\n")]
 pub struct ReadRequest {
     pub header: Header,
-    /// The request expires at this time.
     pub expires_at: UnixSeconds,
 }
 
 impl ReadRequest {
     /// A request that is valid for as long as possible.
     pub const fn new(header: Header) -> Self {
-        let until = UnixSeconds::new(header.time.get().saturating_add(MAX_SECONDS));
-        Self {
-            header,
-            expires_at: until,
-        }
+        let expires_at = UnixSeconds::new(header.time.get().saturating_add(MAX_SECONDS));
+        Self { header, expires_at }
     }
 
     pub fn parse(text: &str) -> Result<Self, LineError> {
         let mut lines = Lines::new(text)?;
         lines.expect_line(HEADING)?;
         let header = Header::read(&mut lines)?;
-        let until = UnixSeconds::new(lines.value("until", "<seconds>", parse_number)?);
+        let expires_at = UnixSeconds::new(lines.value("until", "<seconds>", parse_number)?);
         lines.end()?;
-        Ok(Self {
-            header,
-            expires_at: until,
-        })
+        Ok(Self { header, expires_at })
     }
 
     /// Whether a node whose clock shows `now` accepts the request's times.

@@ -90,7 +90,6 @@ pub enum WorkbookError {
         "the table may be in any of the sheets {0}; if they are parts of one table, copy them into one sheet"
     )]
     SeveralSheets(String),
-    /// The chosen sheet is not among these.
     #[error("no sheet with values has that name; choose one of {0}")]
     NoSuchSheet(String),
     #[error(
@@ -154,12 +153,10 @@ pub enum FieldError {
     /// A count of more people than the unit's attendance in the same row.
     #[error("{count} people, but only {attendees} signed in")]
     AboveAttendance { count: u64, attendees: u64 },
-    /// The attendance differs from the unit's other rows.
     #[error("`{row_value}`, but `{before}` in the precinct's first row")]
     AttendanceDiffers { row_value: String, before: String },
     #[error("the row names no precinct")]
     NoUnit,
-    /// A unit that `precincts.csv` does not list.
     #[error("precinct `{0}` is not listed")]
     UnknownUnit(String),
     /// `precincts.csv` lists the unit with another county or code. The figures may belong to
@@ -184,7 +181,6 @@ pub enum FieldError {
     /// A name that is empty, too long or contains an invisible character.
     #[error("`{0}` cannot be a name")]
     NotAName(String),
-    /// A number of delegates outside what a unit or county may have.
     #[error("`{0}` is not a possible number of delegates")]
     NotDelegates(String),
     #[error("`{0}` is not the id of a contest")]

@@ -34,7 +34,6 @@ pub use metadata::{column_letters, short_list};
 use record::Record;
 use source::TableSource;
 
-/// The endings of tables in a folder.
 const EXTENSIONS: [&str; 4] = ["csv", "xlsx", "xls", "ods"];
 
 /// A file whose header has every required column. If any is required, the rows are as long as the header.

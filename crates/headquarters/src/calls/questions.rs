@@ -45,11 +45,9 @@ impl<T: Tables> Actor<'_, '_, T> {
         let has_photo_question = call.questioned_report.is_none()
             && call.remarks.iter().any(|remark| remark.is_question);
         call.questioned_report = item.questioned_report.filter(|_| !has_photo_question);
-        add_remark(&mut call, Some(self.person.number), question)?;
-        if let Some(question_remark) = call.remarks.last_mut() {
-            question_remark.is_question = true;
-            question_remark.question = item_waits.then_some(Question { about: id, cells });
-        }
+        let remark = add_remark(&mut call, Some(self.person.number), question)?;
+        remark.is_question = true;
+        remark.question = item_waits.then_some(Question { about: id, cells });
         self.rows.put_item(&call);
         if item_waits {
             item.waits_for = Some(call.id);

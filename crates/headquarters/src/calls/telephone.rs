@@ -80,10 +80,8 @@ impl<T: Tables> Actor<'_, '_, T> {
         text: &str,
     ) -> Result<DeskReply, CommandError> {
         let mut item = self.own_item(id)?;
-        add_remark(&mut item, Some(self.person.number), text)?;
-        if let Some(new_remark) = item.remarks.last_mut() {
-            new_remark.at = Some(self.rows.now);
-        }
+        let remark = add_remark(&mut item, Some(self.person.number), text)?;
+        remark.at = Some(self.rows.now);
         self.rows.put_item(&item);
         Ok(DeskReply::with_item(id))
     }

@@ -125,9 +125,8 @@ impl<T: Tables> Headquarters<'_, T> {
     pub fn messages(&self) -> Result<Messages, Fault> {
         let chairs = self.rows.entries(CHAIRS)?.into_iter();
         let last_read = chairs.map(|(unit, chair)| (unit, chair.read)).collect();
-        let sent_messages = self.rows.all(MESSAGES)?;
         Ok(Messages {
-            sent: sent_messages,
+            sent: self.rows.all(MESSAGES)?,
             last_read_by_unit: last_read,
         })
     }

@@ -208,7 +208,6 @@ impl<T: Tables> Rows<'_, T> {
         Ok(DeskReply::DONE)
     }
 
-    /// Records the progress that a chair's page reports.
     pub(crate) fn record_progress(
         &mut self,
         unit: &str,

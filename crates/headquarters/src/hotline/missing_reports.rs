@@ -5,13 +5,10 @@ use std::time::Duration;
 /// With fewer reports than this, there is no estimate of the pace.
 const MIN_REPORTS: u64 = 5;
 
-/// The missing reports, and how fast reports came recently.
 #[derive(Debug, Clone, Copy, PartialEq, Eq)]
 pub struct MissingReports {
-    /// Precincts that have not reported.
     pub missing_count: u64,
     pub recent_reports: u64,
-    /// The period in which they came.
     pub recent_period: Duration,
     pub call_length: Duration,
 }

@@ -34,7 +34,6 @@ struct TakenCall {
     since: Duration,
 }
 
-/// All calls that wait or are being answered.
 #[derive(Debug, Clone, Default)]
 pub struct CallQueue {
     chairs: LaneState,
@@ -125,7 +124,6 @@ impl CallQueue {
         Some(call)
     }
 
-    /// Ends a call that is settled.
     pub fn finish(&mut self, call: ItemId, at: Duration) {
         if let Some(TakenCall { lane, since }) = self.taken.remove(&call) {
             let lane = self.lane_mut(lane);

@@ -8,12 +8,10 @@ use crate::hotline::queue::CallQueue;
 use crate::queue::ItemId;
 use crate::state::item::Caller;
 
-/// A call that will come.
 #[derive(Debug, Clone, Copy, PartialEq, Eq)]
 pub struct Call {
     pub at: Duration,
     pub lane: Caller,
-    /// How long it will take.
     pub length: Duration,
 }
 

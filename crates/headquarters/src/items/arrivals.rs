@@ -20,7 +20,6 @@ const MAX_IMAGE_BYTES: u64 = 12 << 20;
 const MAX_IMAGES: usize = 16;
 
 impl<T: Tables> Actor<'_, '_, T> {
-    /// Adds a call that came by telephone.
     pub(crate) fn queue_call(&mut self, call: NewCall) -> Result<DeskReply, CommandError> {
         let unit = call.unit.map(|unit| self.rows.known_unit(&unit));
         let mut item = match (unit.transpose()?, &call.voucher) {

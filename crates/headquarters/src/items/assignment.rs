@@ -277,12 +277,9 @@ impl<T: Tables> Rows<'_, T> {
         Ok(Some(id))
     }
 
-    /// Puts back the item that a person works on.
     pub(crate) fn requeue_item_of(&mut self, person: PersonNumber) -> Result<(), CommandError> {
-        if let Some(item) = self.current_item(person)? {
-            self.requeue(item)?;
-        }
-        Ok(())
+        let item = self.current_item(person)?;
+        item.map_or(Ok(()), |item| self.requeue(item))
     }
 
     /// Puts an item back into its queue, where it has kept its place. The next person who takes a call continues with

@@ -63,20 +63,19 @@ impl<T: Tables> Rows<'_, T> {
     }
 }
 
-pub(crate) fn add_remark(
-    item: &mut Item,
+pub(crate) fn add_remark<'i>(
+    item: &'i mut Item,
     person: Option<PersonNumber>,
     text: &str,
-) -> Result<(), Refusal> {
+) -> Result<&'i mut Remark, Refusal> {
     if text.len() > MAX_TEXT_BYTES {
         return Err(Refusal::malformed("the text is too long"));
     }
-    item.remarks.push(Remark {
+    Ok(item.remarks.push_mut(Remark {
         by: person,
         text: text.to_owned(),
         is_question: false,
         at: None,
         question: None,
-    });
-    Ok(())
+    }))
 }

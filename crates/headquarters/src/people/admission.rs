@@ -19,7 +19,6 @@ const MAX_WAITING_DESKS: usize = 100;
 const MAX_PER_SOURCE: usize = 20;
 
 impl<T: Tables> Actor<'_, '_, T> {
-    /// Admits the desk that displays this code.
     pub(crate) fn admit(
         &mut self,
         code: &str,
@@ -74,7 +73,6 @@ impl<T: Tables> Actor<'_, '_, T> {
         Ok(DeskReply::DONE)
     }
 
-    /// Unlocks a card that was locked after wrong PINs.
     pub(crate) fn unlock(&mut self, number: PersonNumber) -> Result<DeskReply, CommandError> {
         self.require_role(Role::Supervisor)?;
         self.require_fresh_sign_in()?;

@@ -38,12 +38,9 @@ impl<T: Tables> Actor<'_, '_, T> {
 
     /// Refuses the act unless the actor has just entered the PIN. An abandoned desk therefore cannot be used to decide
     /// about people and keys.
-    pub(crate) const fn require_fresh_sign_in(&self) -> Result<(), Refusal> {
-        if self.session.has_recent_sign_in(self.rows.now) {
-            Ok(())
-        } else {
-            Err(Refusal::SignInAgain)
-        }
+    pub(crate) fn require_fresh_sign_in(&self) -> Result<(), Refusal> {
+        let is_fresh = self.session.has_recent_sign_in(self.rows.now);
+        is_fresh.ok_or(Refusal::SignInAgain)
     }
 }
 

@@ -16,7 +16,6 @@ use crate::state::secret::SecretHash;
 /// The longest name of a person, a desk or anything else that is displayed on one line, in bytes.
 const MAX_NAME_BYTES: usize = 200;
 
-/// The person who acts, with the session.
 #[derive(Debug)]
 pub(crate) struct Actor<'r, 'a, T> {
     pub(crate) rows: &'r mut Rows<'a, T>,
@@ -39,11 +38,7 @@ impl<T: Tables> Actor<'_, '_, T> {
     }
 
     pub(crate) fn require_role(&self, role: Role) -> Result<(), Refusal> {
-        if self.person.role == role {
-            Ok(())
-        } else {
-            Err(Refusal::NotYours)
-        }
+        (self.person.role == role).ok_or(Refusal::NotYours)
     }
 }
 

@@ -8,27 +8,20 @@ use crate::command::ImageInfo;
 use crate::state::item::Message;
 use crate::state::rows::{IMAGES, KNOWN_SENDERS, Rows};
 
-/// A limit on the number of photographs and on their bytes.
-#[derive(Debug, Clone, Copy)]
-struct Quota {
-    images: usize,
-    bytes: u64,
-}
-
 /// For one precinct or one sender. A volunteer may send the sheets of a whole county.
-const SENDER_QUOTA: Quota = Quota {
+const SENDER_QUOTA: Usage = Usage {
     images: 200,
     bytes: 256 << 20,
 };
 
 /// For all photographs that come by mail.
-const MAIL_QUOTA: Quota = Quota {
+const MAIL_QUOTA: Usage = Usage {
     images: 10_000,
     bytes: 8 << 30,
 };
 
 /// In total: ten for each of 2,000 precincts.
-const TOTAL_QUOTA: Quota = Quota {
+const TOTAL_QUOTA: Usage = Usage {
     images: 20_000,
     bytes: 16 << 30,
 };
@@ -36,7 +29,7 @@ const TOTAL_QUOTA: Quota = Quota {
 /// The prefix of `KnownImage::from` for photographs that came by mail.
 const MAIL_PREFIX: &str = "mail ";
 
-/// How much of a quota is used.
+/// A number of photographs and their bytes: a quota, or how much of it is used.
 #[derive(Debug, Clone, Copy, Default)]
 pub(crate) struct Usage {
     images: usize,
@@ -95,7 +88,7 @@ fn check_usage(
     quota_owner: &str,
     new_images: &[ImageInfo],
 ) -> Result<(), Refusal> {
-    let exceeds = |quota: Quota, mut usage: Usage| {
+    let exceeds = |quota: Usage, mut usage: Usage| {
         for image in new_images {
             usage.add_image(image.bytes);
         }

@@ -69,13 +69,11 @@ pub struct Scan {
     pub original: String,
     /// When the latest text was signed, in Unix milliseconds.
     time: u64,
-    /// The copy that is released to the public.
     pub released: Option<SignedCopy>,
     /// The copy that waits for a second person's signature.
     pub waiting: Option<SignedCopy>,
 }
 
-/// A copy, with the note about it.
 #[derive(Debug, Clone, PartialEq, Eq, Serialize, Deserialize)]
 pub struct SignedCopy {
     pub copy: ImageInfo,
@@ -326,7 +324,6 @@ impl<T: Tables> Headquarters<'_, T> {
 }
 
 impl KnownImage {
-    /// Whether it is a copy with covered names.
     pub(crate) fn is_copy(&self) -> bool {
         self.from.as_deref() == Some(COPY_SOURCE)
     }

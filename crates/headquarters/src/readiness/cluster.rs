@@ -6,7 +6,6 @@ use crate::views::responses::NodeCounts;
 /// The canary reports once a minute. Its last two reports must be this recent, so that one sent by hand does not pass.
 const MAX_CANARY_AGE_SECONDS: u64 = 300;
 
-/// What one node knows of the cluster.
 #[derive(Debug)]
 pub struct ClusterFacts {
     /// The voters, and how many of them respond.

@@ -43,7 +43,6 @@ impl Signable for Findings {
 
 #[derive(Debug, Clone, Copy, PartialEq, Eq, thiserror::Error)]
 pub enum UnusableFindings {
-    /// They name another genesis.
     #[error("the findings were signed for another election")]
     OtherElection,
     /// They are old, or a clock is wrong.
@@ -86,7 +85,6 @@ impl DoctorChecks {
         Ok(())
     }
 
-    /// The findings that still count.
     pub fn current(&self, now: u64) -> Vec<Check> {
         let current = self.0.values().filter(|it| is_current(it, now));
         current.cloned().collect()

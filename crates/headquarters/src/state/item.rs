@@ -9,7 +9,6 @@ use crate::queue::{ItemId, Queue};
 use crate::state::call_word::call_word;
 use crate::state::person::PersonNumber;
 
-/// Placeholder for a figure that cannot be read.
 pub(crate) const ILLEGIBLE: &str = "?";
 
 /// A work item. At most one person works on it at a time.
@@ -31,7 +30,6 @@ pub struct Item {
     /// The person to whom a supervisor has assigned it.
     #[serde(rename = "given", default, skip_serializing_if = "Option::is_none")]
     pub reservation: Option<Holder>,
-    /// Whether only a supervisor may take it.
     #[serde(default)]
     pub for_supervisor: bool,
     /// What the last person who worked on it has typed.
@@ -43,7 +41,6 @@ pub struct Item {
     /// The latest reading of each person who has read the sheet.
     #[serde(default)]
     pub readings: Vec<Reading>,
-    /// Notes and questions about it.
     #[serde(default)]
     pub remarks: Vec<Remark>,
     /// The code that the caller has read out. Her report includes it.
@@ -67,7 +64,6 @@ pub struct Item {
     /// The leaf of the report about which a reviewer has asked the chair; 0 if the precinct had none.
     #[serde(default, skip_serializing_if = "Option::is_none")]
     pub questioned_report: Option<u64>,
-    /// Questions that the chair has sent from her page.
     #[serde(rename = "asked", default, skip_serializing_if = "Vec::is_empty")]
     pub chair_questions: Vec<String>,
     /// How many of the chair's questions its holder was given. `None` unless more have come since.
@@ -271,7 +267,6 @@ pub struct Reading {
     pub is_completed: bool,
 }
 
-/// A note or question about an item.
 #[derive(Debug, Clone, PartialEq, Eq, Serialize, Deserialize)]
 pub struct Remark {
     /// The author; none for remarks by the system.
@@ -287,7 +282,6 @@ pub struct Remark {
     pub question: Option<Question>,
 }
 
-/// A question to the chair about an item.
 #[derive(Debug, Clone, PartialEq, Eq, Serialize, Deserialize)]
 pub struct Question {
     /// The item that waits for the answer.

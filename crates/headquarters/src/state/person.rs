@@ -67,9 +67,7 @@ impl Role {
 /// A person who has a card or was admitted without one.
 #[derive(Debug, Clone, PartialEq, Eq, Serialize, Deserialize)]
 pub struct Person {
-    /// The number on the card.
     pub number: PersonNumber,
-    /// The name, as its owner writes it.
     pub name: String,
     pub role: Role,
     /// The queue to which a supervisor has assigned the person.
@@ -83,19 +81,16 @@ pub struct Person {
     /// Security keys for signing in, as the nodes store them.
     #[serde(default)]
     pub security_keys: Vec<String>,
-    /// How many items the person has ended.
     #[serde(default)]
     pub ended: u32,
     /// Since when the person has worked on nothing, in Unix milliseconds.
     #[serde(default)]
     pub free_since: u64,
-    /// Whether the card is disabled.
     #[serde(default)]
     pub dismissed: bool,
     /// The supervisor's decision to admit the person. None for people on a registrar's list.
     #[serde(default, skip_serializing_if = "Option::is_none")]
     pub admission: Option<Decision>,
-    /// The supervisor's decision to disable the card.
     #[serde(default, skip_serializing_if = "Option::is_none")]
     pub dismissal: Option<Decision>,
     /// Whether only this person can act under this name. That is so if a registrar has listed the card's key, or if a
@@ -192,7 +187,6 @@ pub struct Decision {
 #[derive(Debug, Clone, PartialEq, Eq, Serialize, Deserialize)]
 pub struct Session {
     pub person: PersonNumber,
-    /// Name of the desk or tablet.
     pub station: String,
     /// Since when, in Unix milliseconds.
     pub since: u64,
@@ -211,9 +205,7 @@ pub struct Session {
 pub(crate) struct AdmissionRequest {
     /// The code on its screen.
     pub(crate) code: String,
-    /// Name of the desk or tablet.
     pub(crate) station: String,
-    /// Name of the person at the desk.
     pub(crate) name: String,
     /// Since when, in Unix milliseconds.
     pub(crate) since: u64,
@@ -289,7 +281,6 @@ const FIRST_LOCK_MS: u64 = 60 * 1000;
 
 const LONGEST_LOCK_MS: u64 = 60 * 60 * 1000;
 
-/// The lock of a card after wrong PINs.
 #[derive(Debug, Clone, Copy, PartialEq, Eq, Serialize, Deserialize)]
 pub(crate) struct PinLock {
     /// How often it was locked since the last right PIN.

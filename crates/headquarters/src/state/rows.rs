@@ -87,10 +87,8 @@ pub struct KnownImage {
     pub shown: DisplaySettings,
 }
 
-/// The deletions of all personal data.
 #[derive(Debug, Clone, Copy, Default, PartialEq, Eq, Serialize, Deserialize)]
 pub struct Deletions {
-    /// How many there were.
     pub times: u64,
     /// When the last one was, in Unix milliseconds.
     pub at: u64,
@@ -160,7 +158,6 @@ impl<'a, T: Tables> Rows<'a, T> {
         self.put(SESSIONS, hash.as_str(), session);
     }
 
-    /// Signs a person out everywhere.
     pub(crate) fn remove_sessions_of(&mut self, person: PersonNumber) -> Result<(), Fault> {
         self.remove_sessions(|_, session| Ok(session.person == person))
     }
@@ -282,7 +279,6 @@ impl<'a, T: Tables> Rows<'a, T> {
         self.scan(&kind.full_key(prefix), |_, value| decode(value).map(Some))
     }
 
-    /// The rows of a kind with their keys.
     pub(crate) fn entries<V: DeserializeOwned>(
         &self,
         kind: RowKind<V>,
@@ -362,7 +358,6 @@ pub(crate) fn item_key(id: ItemId) -> String {
     number_key(id.0)
 }
 
-/// The key of an item or a message.
 pub(crate) fn number_key(number: u64) -> String {
     format!("{number:020}")
 }

@@ -23,7 +23,6 @@ impl SecretHash {
         Self::hash_secret("session", token)
     }
 
-    /// Hashes the address that a request comes from.
     pub fn of_source_address(address: &str) -> Self {
         Self::hash_secret("source", address)
     }
@@ -33,7 +32,6 @@ impl SecretHash {
         Self(b64::encode_hash(&hash))
     }
 
-    /// The text for the key of a row.
     pub(crate) fn as_str(&self) -> &str {
         &self.0
     }

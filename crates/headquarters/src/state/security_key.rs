@@ -34,7 +34,6 @@ pub struct SecurityKey {
     /// When it was added, in Unix milliseconds, by the browser's clock.
     #[serde(default, skip_serializing_if = "Option::is_none")]
     pub added: Option<u64>,
-    /// Name of the desk at which it was added.
     #[serde(default, skip_serializing_if = "Option::is_none")]
     pub station: Option<String>,
 }

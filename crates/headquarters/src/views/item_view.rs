@@ -187,7 +187,6 @@ impl<T: Tables> Headquarters<'_, T> {
         })
     }
 
-    /// Another sheet in the same picture.
     fn sheet_view(&self, id: ItemId) -> Result<SheetView, Fault> {
         let sheet_item = self.rows.open_or_ended_item(id)?;
         Ok(SheetView {

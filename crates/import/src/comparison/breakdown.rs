@@ -34,9 +34,7 @@ const MAX_UNCLASSIFIED_COLUMNS: usize = 32;
 /// The indexes of the columns that have neither figures nor their names, by what they say about two rows.
 #[derive(Debug, Default)]
 pub(super) struct BreakdownColumns {
-    /// They name a way of voting.
     pub(super) voting_modes: Vec<usize>,
-    /// They name a party.
     pub(super) parties: Vec<usize>,
     /// Rows that differ in them may be parts or copies.
     pub(super) unclassified: Vec<usize>,

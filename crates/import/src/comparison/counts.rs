@@ -12,7 +12,6 @@ use super::cells::{COMPUTED_REASON, CellError, CellFinder};
 use super::occurrences::{AddedRows, FigureResolver, Occurrence, RowRemarks, line_numbers};
 use super::{Layout, is_blank};
 
-/// A campaign's figures.
 #[derive(Debug, Default)]
 pub struct ClaimedFigures {
     /// The stated cells of each unit that has any.

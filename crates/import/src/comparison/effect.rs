@@ -25,7 +25,6 @@ pub struct UnitImpact {
     pub(super) resulting_sheet: Worksheet,
 }
 
-/// The change of one candidate's total.
 #[derive(Debug, PartialEq, Eq)]
 pub enum Shift {
     Gain(Score),

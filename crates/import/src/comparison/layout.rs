@@ -20,10 +20,8 @@ const EXPORT_LAYOUTS: [([&str; 2], [&str; 3]); 3] = [
 /// The names of a column that completes the name of the row's contest.
 const DISTRICT_NAMES: [&str; 4] = ["district", "district number", "dist", "distrito"];
 
-/// What a person has said about the columns.
 #[derive(Debug, Default)]
 pub struct LayoutChoices {
-    /// The columns that name a precinct.
     pub precinct_choices: Vec<ColumnChoice>,
     /// The sheet's column for figures that have only a candidate's name.
     pub sheet_column: Option<String>,
@@ -34,7 +32,6 @@ pub struct Layout<'a> {
     pub(super) table: &'a Table,
     pub(super) headings: &'a Headings,
     pub(super) precinct_columns: Columns,
-    /// The columns with figures, each with its index.
     pub(super) figure_columns: Vec<(usize, &'a Heading)>,
     pub(super) group_column: Option<usize>,
     /// Its cells name a column of the sheet, such as `final`.
@@ -46,7 +43,6 @@ pub struct Layout<'a> {
     pub(super) breakdown: BreakdownColumns,
     /// The sheet's column if neither heading nor row names one.
     pub(super) default_sheet_column: Option<ColumnId>,
-    /// Whether the sheet has one figure for each candidate.
     pub(super) form_has_one_column: bool,
     is_export: bool,
     /// What messages call each column.

@@ -317,7 +317,6 @@ impl<'a> ContestListing<'a> {
         }
     }
 
-    /// `key_columns` names the columns by which precincts were found.
     fn summary(&self, key_columns: &str) -> Vec<String> {
         let contest = self.rules().contest_heading();
         let mut lines = Vec::from_iter(contest.map(|it| format!("{} ({})", it.name, it.id)));

@@ -15,7 +15,6 @@ use super::row_kinds::classify_rows;
 use super::unit_index::UnitIndex;
 use super::{ColumnKind, Columns, NamedLine, Problem, phone, sums};
 
-/// How to read the times in a list.
 #[derive(Debug, Clone)]
 pub struct EndTimeReader {
     pub zone: TimeZone,
@@ -34,7 +33,6 @@ pub struct ParsedChairs {
     pub chairs: Vec<ListedChair>,
     /// People without a number, who were left out. The text is their precinct's id, because their names are private.
     pub without_phone: Vec<NamedLine>,
-    /// The line numbers of headings and notes.
     pub left_out_lines: Vec<u64>,
 }
 
@@ -180,7 +178,6 @@ impl EndTimeReader {
         am_and_pm.find(|moment| *moment <= self.closes)
     }
 
-    /// A moment for people, with its zone.
     pub fn format_time(&self, moment: Timestamp) -> String {
         let local_time = moment.to_zoned_datetime(self.zone.clone());
         local_time.strftime("%Y-%m-%d %H:%M %Z").to_string()
@@ -200,7 +197,8 @@ fn is_ambiguous(text: &str, time: Time) -> bool {
 #[cfg(test)]
 mod tests {
     use super::*;
-    use crate::election::{NightTemplate, roster, table_of};
+    use crate::election::tests::table_of;
+    use crate::election::{NightTemplate, roster};
 
     const ROSTER: &str = "\
 precinct-tally/roster/v1

@@ -9,12 +9,10 @@ use super::{ColumnKind, Columns, NightTemplate};
 /// A number that the list does not clearly have in one column.
 #[derive(Debug)]
 pub struct ColumnDoubt {
-    /// What the column must contain.
     pub kind: ColumnKind,
     pub columns: Vec<PossibleColumn>,
 }
 
-/// One answer to a [`ColumnDoubt`].
 #[derive(Debug)]
 pub struct PossibleColumn {
     /// `None` for the answer that no column has the number.

@@ -252,7 +252,7 @@ pub(super) fn join_cells(parts: impl Iterator<Item = String>) -> String {
 #[cfg(test)]
 mod tests {
     use super::*;
-    use crate::election::table_of;
+    use crate::election::tests::table_of;
 
     /// A header, the kind of night, and the columns that are found: `-` for none.
     const HEADERS: &str = "\

@@ -42,7 +42,6 @@ impl Contest {
         is_question(&self.candidates)
     }
 
-    /// Whether the table gives it to some counties only.
     pub fn is_limited_to_counties(&self) -> bool {
         !self.counties.is_empty()
     }

@@ -23,7 +23,6 @@ pub(super) struct ContestRow {
     pub(super) winning_cells: [String; 3],
     /// Delegates, their rule, their threshold, the share that takes all, and the rounding.
     pub(super) delegate_cells: [String; 5],
-    /// Whether the contest has a line for blank ballots.
     pub(super) blank_line_cell: String,
     pub(super) candidate: String,
 }

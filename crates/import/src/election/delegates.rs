@@ -7,7 +7,6 @@ use super::winning::Threshold;
 
 const CONDITION_WORDS: &str = "if unless";
 
-/// What was stated about a contest's national delegates.
 #[derive(Debug, Clone, Default, PartialEq, Eq)]
 pub struct DelegateSettings {
     /// The delegates, as `40`, `25 at large, 3 in each district` or `none`.
@@ -16,7 +15,6 @@ pub struct DelegateSettings {
     /// The share that a candidate needs for any delegate.
     pub threshold: Option<Threshold>,
     pub takes_all_threshold: Option<Threshold>,
-    /// How shares become whole delegates.
     pub rounding: Option<DelegateRounding>,
 }
 

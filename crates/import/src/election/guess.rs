@@ -64,7 +64,6 @@ impl Columns {
 struct ColumnGuesser<'a> {
     table: &'a Table,
     profiles: &'a [ColumnProfile<'a>],
-    /// The kinds that no person has chosen.
     unchosen_kinds: Vec<ColumnKind>,
     columns: Columns,
 }

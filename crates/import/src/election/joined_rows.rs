@@ -13,7 +13,6 @@ use super::column_kind::header_words;
 use super::profile::is_wordlike;
 use super::{Precinct, Problem};
 
-/// Words in the name of a column of candidates.
 const CANDIDATE_WORDS: &str = "candidate candidato choice";
 
 /// Words in the names of the other columns that say which result a row has.

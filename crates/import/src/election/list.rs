@@ -17,11 +17,9 @@ use super::{
 pub struct ParsedPrecincts {
     /// The precincts, in the order of the list.
     pub precincts: Vec<Precinct>,
-    /// Lines that are sums of others, and not precincts.
     pub sum_lines: Vec<SumLine>,
     /// How many lines are further parts of a precinct in an earlier line.
     pub joined_line_count: usize,
-    /// Headings and notes.
     pub left_out_lines: Vec<NamedLine>,
     /// Precincts that may be headings or notes, because their lines have only a name.
     pub doubtful_lines: Vec<NamedLine>,
@@ -36,7 +34,6 @@ pub struct ParsedPrecincts {
     pub rival_district_columns: Vec<String>,
 }
 
-/// What the headings of a list were used for.
 #[derive(Debug, Clone, Copy, PartialEq, Eq)]
 pub enum HeadingUse {
     /// The list has no headings, or a column has the counties.
@@ -241,7 +238,7 @@ fn may_have_decimals(text: &str, mark: Option<DecimalMark>, kind: ColumnKind) ->
 #[cfg(test)]
 mod tests {
     use super::*;
-    use crate::election::table_of;
+    use crate::election::tests::table_of;
 
     /// Reads a file for a night of votes: its precincts, or its problems.
     fn read(text: &str) -> Result<ParsedPrecincts, Vec<Problem>> {

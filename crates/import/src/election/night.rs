@@ -51,7 +51,6 @@ impl BallotOptions {
 }
 
 impl NightTemplate {
-    /// A description for people who choose one.
     pub const fn description(self) -> &'static str {
         match self {
             Self::Vote => "a straw poll or a party-run vote: ballots cast, votes",

@@ -5,7 +5,6 @@ use caucus::SheetId;
 #[derive(Debug, Clone, Default, PartialEq, Eq)]
 pub struct Precinct {
     pub(crate) line: u64,
-    /// Its index among the rows of the table.
     pub(crate) row_index: usize,
     /// If a list has only codes, the code is the name.
     pub(crate) name: String,

@@ -93,7 +93,6 @@ impl<'a> ColumnProfile<'a> {
         has_listed_word(&self.header, words)
     }
 
-    /// Whether its name has no other words than these.
     pub(super) fn header_has_only(&self, words: &str) -> bool {
         self.header.iter().all(|word| is_listed_word(word, words))
     }

@@ -309,7 +309,8 @@ fn is_sentence(text: &str) -> bool {
 #[cfg(test)]
 mod tests {
     use super::*;
-    use crate::election::{ColumnKind, NightTemplate, table_of};
+    use crate::election::tests::table_of;
+    use crate::election::{ColumnKind, NightTemplate};
 
     /// One letter for each row: precinct, doubtful, heading or remark (`n`).
     fn kind_letters(text: &str) -> String {

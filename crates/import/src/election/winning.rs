@@ -8,7 +8,6 @@ const NUMBER_WORDS: &str = "one two three four five six seven eight nine ten ele
 /// Words that may stand between `vote for` and its number.
 const FILLER_WORDS: &str = "up to no not more than any at most only hasta";
 
-/// What was stated about how a contest is won.
 #[derive(Debug, Clone, Copy, Default, PartialEq, Eq)]
 pub struct WinningRule {
     /// How many candidates are elected.
@@ -18,7 +17,6 @@ pub struct WinningRule {
     pub threshold: Option<Threshold>,
 }
 
-/// A statement about a threshold.
 #[derive(Debug, Clone, Copy, PartialEq, Eq)]
 pub enum Threshold {
     /// The most votes are enough.
@@ -145,7 +143,6 @@ impl WinningRule {
         })
     }
 
-    /// What an existing contest has.
     pub fn of_method(method: Method) -> Self {
         let threshold = method.threshold().map(Threshold::Share);
         Self {

@@ -10,7 +10,7 @@ use tlog::LeafIndex;
 
 use super::Bundle;
 use crate::election::Election;
-use crate::leaf::{Amend, Leaf};
+use crate::leaf::{Amend, Leaf, LeafKind};
 use crate::proof_file::UnverifiedReceipt;
 use crate::verify::{Author, Receipt};
 
@@ -20,7 +20,8 @@ const MAX_RECEIPTS: usize = 4 * Amend::MAX_LEAVES;
 impl Bundle {
     pub fn amendment_in(file: &[u8]) -> Option<UnverifiedReceipt> {
         let receipt = UnverifiedReceipt::parse(file).ok()?;
-        Amend::has_heading(receipt.entry()).then_some(receipt)
+        let is_amendment = LeafKind::Amend.is_heading_of(receipt.entry());
+        is_amendment.then_some(receipt)
     }
 
     /// The receipts of the amendments that a recovery has lost, in the order of their log.

@@ -27,7 +27,6 @@ pub enum BundleError {
         #[source]
         why: NotEndorsed,
     },
-    /// A version does not follow from the one before it.
     #[error("manifest version {version} does not follow: {what}")]
     DoesNotFollow { version: u64, what: String },
     #[error("the {what} file of manifest version {version} is missing")]

@@ -32,11 +32,6 @@ impl Amend {
 
     /// The most such leaves in a log. Every bundle has their receipts, and every client verifies them.
     pub const MAX_LEAVES: usize = 256;
-
-    /// Whether an entry begins like such a leaf.
-    pub fn has_heading(entry: &[u8]) -> bool {
-        entry.starts_with(b"precinct-tally/amend/v1\n")
-    }
 }
 
 fields!(Amend: edits, reason);

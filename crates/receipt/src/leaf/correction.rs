@@ -28,16 +28,8 @@ pub struct CellCorrection {
     pub of: LeafHash,
     /// Every cell that changes, with its number before. At least one, ascending by column and group.
     pub was: Vec<(Cell, u64)>,
-    /// The sheet afterwards.
     pub figures: Figures,
     pub reason: StatedReason,
-}
-
-impl CellCorrection {
-    /// Whether these bytes begin like such a leaf.
-    pub fn has_heading(entry: &[u8]) -> bool {
-        entry.starts_with(b"precinct-tally/correction/v1\n")
-    }
 }
 
 fields!(CellCorrection: unit, of, was, figures, reason);

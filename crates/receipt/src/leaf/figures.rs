@@ -190,7 +190,6 @@ impl<N> Figures<N> {
 }
 
 impl Figures {
-    /// The same figures in the form of an attest.
     pub fn to_attested(&self) -> AttestedFigures {
         let cells = self.worksheet.cells().iter();
         let cells = cells.map(|(cell, number)| (cell.clone(), Some(*number)));

@@ -110,7 +110,6 @@ impl StatedReason {
     /// Maximum length in bytes. A reason is read on one line of a log.
     pub const MAX_LEN: usize = 200;
 
-    /// Checks length and characters.
     pub fn parse(text: &str) -> Option<Self> {
         let valid = (1..=Self::MAX_LEN).contains(&text.len());
         let printable = text.bytes().all(|byte| matches!(byte, 0x20..=0x7e));

@@ -22,7 +22,6 @@ use crate::lines::Lines;
 #[derive(Debug, Clone, PartialEq, Eq)]
 pub struct Enrol {
     pub header: Header,
-    /// The slot or role that the key is for.
     pub purpose: KeyPurpose,
     /// The key, of type Ed25519. A slot's key is named `<election>/<unit>/<slot>`.
     pub key: VerifierKey,
@@ -109,7 +108,6 @@ pub(crate) fn parse_ed25519_key(text: &str) -> Option<VerifierKey> {
 pub struct Revoke {
     pub header: Header,
     pub key: KeyReference,
-    /// What happens to the notes that it signed before.
     pub earlier: Earlier,
     pub reason: StatedReason,
 }

@@ -63,7 +63,6 @@ pub struct Manifest {
 caucus::words! {
     /// Whether a manifest is for the real election or a rehearsal.
     pub ElectionKind {
-        /// The real election.
         Live "live",
         /// A rehearsal. It has its own genesis, origin and keys, and every page says that it is a rehearsal.
         Rehearsal "rehearsal",
@@ -222,7 +221,6 @@ impl Manifest {
         self.nodes.iter().map(|node| &node.log_key).take(count)
     }
 
-    /// The nodes, then the spares.
     pub(crate) fn nodes_and_spares(&self) -> impl Iterator<Item = &NodeLine> {
         self.nodes.iter().chain(&self.spares)
     }
@@ -278,14 +276,8 @@ impl Manifest {
             }
             signers.insert(key);
         }
-        let signer_count = u64::try_from(signers.len()).unwrap_or(u64::MAX);
-        let required_count = self.authority.threshold;
-        if signer_count < required_count {
-            return Err(NotEndorsed::TooFew {
-                need: required_count,
-                got: signer_count,
-            });
-        }
-        Ok(())
+        let got = u64::try_from(signers.len()).unwrap_or(u64::MAX);
+        let need = self.authority.threshold;
+        (got >= need).ok_or(NotEndorsed::TooFew { need, got })
     }
 }

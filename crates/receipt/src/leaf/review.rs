@@ -58,7 +58,6 @@ caucus::words! {
 }
 
 impl Decision {
-    /// The word after `decision` in the note.
     pub const fn word(&self) -> DecisionWord {
         match self {
             Self::Accept => DecisionWord::Accept,
@@ -97,7 +96,6 @@ impl Field for Decision {
 pub struct FindingName(String);
 
 impl FindingName {
-    /// Checks length and characters.
     pub fn parse(text: &str) -> Option<Self> {
         let is_allowed = |byte: u8| byte.is_ascii_alphanumeric() || byte == b'_';
         let is_valid = (1..=64).contains(&text.len()) && text.bytes().all(is_allowed);
@@ -136,7 +134,6 @@ fields!(Review: unit, of, decision, findings, reason);
 pub struct Void {
     pub header: Header,
     pub unit: UnitId,
-    /// The report that is withdrawn.
     pub of: LeafHash,
     pub reason: StatedReason,
 }
@@ -194,7 +191,6 @@ fields!(Dispute: unit, of, cells, reason);
 #[derive(Debug, Clone, PartialEq, Eq)]
 pub struct Answer {
     pub header: Header,
-    /// The dispute that it answers.
     pub to: LeafHash,
     pub upheld: YesNo,
     pub reason: StatedReason,

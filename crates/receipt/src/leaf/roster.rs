@@ -32,9 +32,7 @@ pub enum RosterEdit {
     /// Two units that meet as one.
     #[display("merge {from} {into} {delegates}")]
     Merge {
-        /// The unit that is merged into the other.
         from: UnitId,
-        /// The unit that remains.
         into: UnitId,
         /// The number of delegates that the remaining unit awards from now on. In a count, how many people
         /// may vote there; 0 if unknown.

@@ -30,11 +30,6 @@ pub struct PartyRuling {
 }
 
 impl PartyRuling {
-    /// Whether an entry begins like such a leaf.
-    pub fn has_heading(entry: &[u8]) -> bool {
-        entry.starts_with(b"precinct-tally/ruling/v1\n")
-    }
-
     /// `The party ruled on 1 seat, for which Ash and Elm are tied, and gave 1 to Elm`.
     pub fn in_words(&self, rules: &ElectionRules) -> String {
         let rules: &SheetRules = rules.rules_of(self.contest).map_or(rules, |it| it);

@@ -30,11 +30,6 @@ pub struct Vouchers {
 impl Vouchers {
     /// The most vouchers in one leaf. A unit usually has three.
     pub const MAX_CODES: u8 = 16;
-
-    /// Whether a note with these bytes is of this kind.
-    pub fn has_heading(note: &[u8]) -> bool {
-        note.starts_with(b"precinct-tally/vouchers/v1\n")
-    }
 }
 
 fields!(Vouchers: unit, hashes, reason);

@@ -11,7 +11,6 @@ use tlog::{Algorithm, VerifierKey};
 
 use super::{Policy, PolicyLog, PolicyWitness, Quorum, SignerGroup, Threshold};
 
-/// Maximum size of a policy file in bytes.
 const MAX_BYTES: usize = 65_536;
 
 /// Maximum number of logs, witnesses or groups. The specification requires at least 32.
@@ -156,11 +155,9 @@ impl PolicyReader {
 
     fn parse_key(&self, text: &str, algorithm: Algorithm) -> Result<VerifierKey, LineError> {
         let key = VerifierKey::parse(text).map_err(|error| self.error(error.to_string()))?;
-        if key.algorithm() == algorithm {
-            Ok(key)
-        } else {
-            Err(self.error("a key of the wrong type for its line"))
-        }
+        let has_type = key.algorithm() == algorithm;
+        has_type.ok_or_else(|| self.error("a key of the wrong type for its line"))?;
+        Ok(key)
     }
 
     fn define_name(&mut self, name: &str) -> Result<String, LineError> {
@@ -171,10 +168,6 @@ impl PolicyReader {
     }
 
     fn check_limit(&self, listed_count: usize) -> Result<(), LineError> {
-        if listed_count < MAX_LISTED {
-            Ok(())
-        } else {
-            Err(self.error("too many lines of one kind"))
-        }
+        (listed_count < MAX_LISTED).ok_or_else(|| self.error("too many lines of one kind"))
     }
 }

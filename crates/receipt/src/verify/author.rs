@@ -30,7 +30,6 @@ pub enum Author {
 #[derive(Debug, Clone, PartialEq, Eq)]
 pub struct Signatory {
     pub name: KeyName,
-    /// A unit's slot, or a role of headquarters.
     pub purpose: KeyPurpose,
 }
 

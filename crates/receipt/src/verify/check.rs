@@ -42,7 +42,6 @@ pub enum CheckResult {
 
 #[derive(Debug, Clone, PartialEq, Eq, thiserror::Error)]
 pub enum Reason {
-    /// The leaf's index is not below the tree's size.
     #[error("the leaf lies outside the tree")]
     OutsideTree,
     /// The log is not the election's, or was not yet at that size.
@@ -53,13 +52,11 @@ pub enum Reason {
     /// A line of a known key does not verify.
     #[error("the signature of `{name}` does not verify")]
     BadLine { name: KeyName },
-    /// Fewer nodes cosigned than receipt level requires.
     #[error("{got} nodes cosigned, {need} are needed")]
     TooFewNodes { need: usize, got: usize },
     /// The path does not lead from the leaf to the root.
     #[error("the report is not in the tree")]
     NotIncluded,
-    /// The entry is outside the grammar of leaves.
     #[error("the report is malformed: {0}")]
     MalformedEntry(LineError),
     #[error("the report is of another election")]

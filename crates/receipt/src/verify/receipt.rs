@@ -13,7 +13,6 @@ use crate::leaf::manifest::{NodeId, RecoveredPrefix};
 use crate::proof_file::UnverifiedReceipt;
 
 caucus::words! {
-    /// How much a receipt proves.
     pub ReceiptLevel {
         /// A majority of the nodes have stored the report.
         Receipt "receipt",
@@ -41,7 +40,6 @@ pub struct Receipt {
 pub struct HashOnlyLeaf {
     pub leaf_hash: LeafHash,
     pub index: LeafIndex,
-    /// How much the receipt proves.
     pub level: ReceiptLevel,
     /// Nodes by ordinal, then witnesses, each once.
     pub cosigners: Vec<Cosigner>,
@@ -51,7 +49,6 @@ pub struct HashOnlyLeaf {
     pub lost_in_recovery: Option<RecoveredPrefix>,
 }
 
-/// A node or witness that cosigned the receipt's checkpoint.
 #[derive(Debug, Clone, PartialEq, Eq)]
 pub struct Cosigner {
     pub id: NodeId,
@@ -94,7 +91,6 @@ impl Receipt {
         self.unverified.checkpoint()
     }
 
-    /// How much it proves.
     pub const fn level(&self) -> ReceiptLevel {
         self.level
     }

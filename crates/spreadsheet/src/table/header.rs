@@ -14,7 +14,6 @@ pub(super) const MAX_HEADER_ROWS: usize = 30;
 pub enum HeaderMatch {
     /// It contains such a name among other words, as values also do.
     Partial,
-    /// It is such a name.
     Exact,
 }
 

@@ -21,7 +21,6 @@ const MAX_BYTES: usize = 128 << 20;
 /// Texas has 254 counties.
 pub(super) const MAX_SHEETS: usize = 2_000;
 
-/// A workbook that is a ZIP file.
 pub(super) type Archive<'a> = ZipArchive<Cursor<&'a [u8]>>;
 
 /// The rows, cells and bytes that a workbook has taken so far.

@@ -108,11 +108,8 @@ fn sheet_entries(
             return Err(WorkbookError::Damaged);
         }
         sheets.push(entry);
-        Ok(check_limit(
-            sheets.len(),
-            MAX_SHEETS,
-            ExceededLimit::Sheets,
-        )?)
+        check_limit(sheets.len(), MAX_SHEETS, ExceededLimit::Sheets)?;
+        Ok(())
     })?;
     Ok(sheets)
 }

@@ -113,7 +113,6 @@ pub fn leaf_hash(entry: &[u8]) -> LeafHash {
     LeafHash(sha256(&[&[LEAF_PREFIX], entry].concat()))
 }
 
-/// The hash of the node above two others.
 pub fn node_hash(left: &Hash, right: &Hash) -> Hash {
     let mut bytes = [NODE_PREFIX; 1 + 2 * Hash::LEN];
     let [_prefix, children @ ..] = &mut bytes;

@@ -16,14 +16,6 @@ pub trait Nodes {
     fn node(&self, level: u8, index: u64) -> Result<Hash, Self::Error>;
 }
 
-impl<N: Nodes + ?Sized> Nodes for &N {
-    type Error = N::Error;
-
-    fn node(&self, level: u8, index: u64) -> Result<Hash, Self::Error> {
-        (**self).node(level, index)
-    }
-}
-
 pub fn root_at<N: Nodes>(nodes: &N, size: TreeSize) -> Result<Hash, N::Error> {
     Ok(right_edge(nodes, size.get(), LEVELS)?.unwrap_or(EMPTY_ROOT))
 }

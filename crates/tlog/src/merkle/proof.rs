@@ -24,11 +24,7 @@ impl InclusionProof {
         leaf: LeafHash,
         root: &Hash,
     ) -> Result<(), ProofError> {
-        if self.root(index, size, leaf)? == *root {
-            Ok(())
-        } else {
-            Err(ProofError::WrongRoot)
-        }
+        (self.root(index, size, leaf)? == *root).ok_or(ProofError::WrongRoot)
     }
 
     /// The root of the tree of `size` leaves, computed from `leaf` at `index` and these siblings. It proves
@@ -75,11 +71,8 @@ impl ConsistencyProof {
         old_root: &Hash,
         new_root: &Hash,
     ) -> Result<(), ProofError> {
-        if self.old_root(from, to, old_root, new_root)? == *old_root {
-            Ok(())
-        } else {
-            Err(ProofError::WrongRoot)
-        }
+        let proven_root = self.old_root(from, to, old_root, new_root)?;
+        (proven_root == *old_root).ok_or(ProofError::WrongRoot)
     }
 
     /// The proven root of the first `from` leaves of the tree with `new_root`. If it is not `expected`, the two trees
@@ -123,11 +116,8 @@ impl ConsistencyProof {
             }
         }
         walk.finish()?;
-        if new == *new_root {
-            Ok(old)
-        } else {
-            Err(ProofError::WrongRoot)
-        }
+        (new == *new_root).ok_or(ProofError::WrongRoot)?;
+        Ok(old)
     }
 }
 
@@ -136,12 +126,10 @@ pub enum ProofError {
     /// A tree without leaves contains no leaf, and every tree extends it.
     #[error("nothing can be proven about an empty tree")]
     EmptyTree,
-    /// The leaf's index is not below the tree's size.
     #[error("the leaf lies beyond the tree")]
     NotInTree,
     #[error("the new tree is smaller than the old")]
     Shrinks,
-    /// Too few or too many hashes for these sizes.
     #[error("the proof has a wrong number of hashes for these sizes")]
     WrongLength,
     #[error("the proof leads to another root")]
@@ -189,13 +177,8 @@ impl PathWalk {
         Ok(side)
     }
 
-    /// Checks that the root was reached.
     fn finish(&self) -> Result<(), ProofError> {
-        if self.last == 0 {
-            Ok(())
-        } else {
-            Err(ProofError::WrongLength)
-        }
+        (self.last == 0).ok_or(ProofError::WrongLength)
     }
 
     fn up(&mut self) {

@@ -1,6 +1,5 @@
 //! A tree's size and a leaf's index. They are different types, so that they cannot be added by mistake.
 
-/// How many leaves a tree has.
 #[derive(
     Clone, Copy, Debug, Default, PartialEq, Eq, PartialOrd, Ord, Hash, derive_more::Display,
 )]

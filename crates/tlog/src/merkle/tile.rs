@@ -21,7 +21,6 @@ use crate::merkle::{Hash, TreeSize};
 /// The number of hashes in a full tile, and of entries in a full bundle.
 pub const TILE_WIDTH: u16 = 256;
 
-/// Tree levels that one tile spans.
 const TILE_HEIGHT: u32 = 8;
 
 /// The highest level of tiles. Levels 0 to 6 cover every size that a signed text may state.

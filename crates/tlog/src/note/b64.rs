@@ -23,7 +23,6 @@ pub fn encode_hash(hash: &Hash) -> String {
     encode(hash.as_bytes())
 }
 
-/// Reads 44 characters as a hash.
 pub fn decode_hash(text: &str) -> Option<Hash> {
     Hash::from_slice(&decode(text)?)
 }

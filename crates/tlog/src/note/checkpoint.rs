@@ -39,7 +39,6 @@ impl Checkpoint {
         Ok(Self { origin, size, root })
     }
 
-    /// The message of a `cosignature/v1` made at `time`.
     pub(crate) fn cosigned_text(&self, time: UnixSeconds) -> String {
         format!("cosignature/v1\ntime {time}\n{}", self.text())
     }
@@ -50,12 +49,10 @@ pub enum CheckpointError {
     /// The signed note around it is malformed.
     #[error("read a checkpoint's note")]
     Note(#[source] NoteError),
-    /// Fewer or more lines than origin, size and root.
     #[error("a checkpoint has exactly three lines")]
     NotThreeLines,
     #[error("a checkpoint's first line is a log's origin")]
     Origin,
-    /// The second line is not a number, or is above 2^53.
     #[error("a checkpoint's second line is its size, at most 2^53")]
     Size,
     #[error("a checkpoint's third line is its root, 32 bytes in base64")]

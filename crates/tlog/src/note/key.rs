@@ -73,15 +73,12 @@ impl VerifierKey {
     /// Reads a key from trusted storage. [`VerifierKey::parse`] must have checked it before it was stored.
     /// The check is skipped here, because it costs more than verifying a signature.
     pub fn parse_unchecked(text: &str) -> Result<Self, KeyError> {
-        let (name, stated_id, bytes) = split_key_text(text).ok_or(KeyError::Malformed)?;
+        let (name, stated, bytes) = split_key_text(text).ok_or(KeyError::Malformed)?;
         let (algorithm, public) = split_key_bytes(&bytes)?;
         let key = Self::new_unchecked(name, algorithm, public)?;
-        let computed_id = key.id;
-        if computed_id != stated_id {
-            return Err(KeyError::WrongId {
-                computed: computed_id,
-                stated: stated_id,
-            });
+        let computed = key.id;
+        if computed != stated {
+            return Err(KeyError::WrongId { computed, stated });
         }
         Ok(key)
     }
@@ -237,7 +234,6 @@ pub enum KeyError {
     /// Not `<name>+<8 hex digits>+<base64>`, or not 33 bytes.
     #[error("a key is `<name>+<key id>+<base64>`")]
     Malformed,
-    /// A type byte that is neither 0x01 nor 0x04.
     #[error("a key of unknown type {byte:#04x}")]
     UnknownType { byte: u8 },
     /// The key id belongs to another key, or the name was changed.

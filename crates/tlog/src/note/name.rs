@@ -17,11 +17,7 @@ impl KeyName {
     pub fn parse(text: &str) -> Result<Self, BadName> {
         let is_allowed = |byte: u8| byte.is_ascii_graphic() && byte != b'+';
         let is_valid = (1..=Self::MAX_LEN).contains(&text.len()) && text.bytes().all(is_allowed);
-        if is_valid {
-            Ok(Self(text.into()))
-        } else {
-            Err(BadName)
-        }
+        is_valid.then(|| Self(text.into())).ok_or(BadName)
     }
 
     pub fn as_str(&self) -> &str {
@@ -52,11 +48,8 @@ impl Origin {
             && text.bytes().all(is_allowed)
             && !text.starts_with("precinct-tally/")
             && text != "cosignature/v1";
-        if is_valid {
-            Self::parse(text)
-        } else {
-            Err(BadName)
-        }
+        is_valid.ok_or(BadName)?;
+        Self::parse(text)
     }
 
     pub fn as_str(&self) -> &str {

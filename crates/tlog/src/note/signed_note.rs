@@ -3,9 +3,7 @@
 use alloc::string::String;
 use alloc::vec::Vec;
 
-use crate::merkle;
-use crate::merkle::{Hash, LeafHash};
-
+use crate::merkle::{self, Hash, LeafHash};
 use crate::note::line::assemble_note;
 use crate::note::{Limits, MAX_SIGNATURES, SignatureLine};
 
@@ -78,7 +76,6 @@ pub enum NoteError {
     Malformed {
         /// The line, counted from 1.
         line: u32,
-        /// What the grammar requires there.
         what: &'static str,
     },
 }

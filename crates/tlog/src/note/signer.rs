@@ -126,18 +126,15 @@ impl SecretKey {
 
     fn parse(text: &str, kind: Algorithm) -> Result<Self, SecretKeyError> {
         let rest = text.strip_prefix(PREFIX).ok_or(SecretKeyError::Malformed)?;
-        let (name, stated_id, bytes) = split_key_text(rest).ok_or(SecretKeyError::Malformed)?;
+        let (name, stated, bytes) = split_key_text(rest).ok_or(SecretKeyError::Malformed)?;
         let (algorithm, seed) = split_key_bytes(&bytes).map_err(|_| SecretKeyError::Malformed)?;
         if algorithm != kind {
             return Err(SecretKeyError::OtherKind);
         }
         let secret = Self::new(name, kind, seed);
-        let computed_id = secret.verifier.id();
-        if computed_id != stated_id {
-            return Err(SecretKeyError::WrongId {
-                computed: computed_id,
-                stated: stated_id,
-            });
+        let computed = secret.verifier.id();
+        if computed != stated {
+            return Err(SecretKeyError::WrongId { computed, stated });
         }
         Ok(secret)
     }

@@ -40,24 +40,16 @@ pub struct Clocks {
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 #[must_use]
 pub enum Decision {
-    /// Save `state` durably, then cosign its size and root at its time.
+    /// Save `state` durably, unless it is the one already saved. Then cosign its size and root at
+    /// its time, which is never earlier than the one signed last.
     Sign {
-        state: LastSigned,
-        clock: ClockStatus,
-    },
-    /// The same tree head was signed before. Sign it again, with a time that is not earlier. If
-    /// `state` is the one already saved, nothing needs writing.
-    SignAgain {
         state: LastSigned,
         clock: ClockStatus,
     },
     /// This node does not have all entries below that size yet: request it again later.
     NotYet,
     /// A larger tree was signed already. The requesting node must catch up first.
-    RequesterBehind {
-        /// The size signed last.
-        signed: TreeSize,
-    },
+    RequesterBehind { signed: TreeSize },
     /// The same leaves should have given the same root, so this node or the requesting one is
     /// wrong. Evidence is saved, and this node stops cosigning until an operator acts.
     Mismatch {
@@ -73,20 +65,6 @@ pub enum Decision {
     },
     /// This node's clock is too far ahead of the others' to state a time. Nothing is signed.
     ClockAhead { ahead_seconds: u64 },
-}
-
-impl Decision {
-    /// Whether the node must not cosign anything more until an operator has acted.
-    pub const fn stops_cosigning(&self) -> bool {
-        match self {
-            Self::Mismatch { .. } | Self::OwnTreeRewritten { .. } => true,
-            Self::Sign { .. }
-            | Self::SignAgain { .. }
-            | Self::NotYet
-            | Self::RequesterBehind { .. }
-            | Self::ClockAhead { .. } => false,
-        }
-    }
 }
 
 /// This node's clock, compared with the time that it signed last.
@@ -158,10 +136,7 @@ fn sign(last: Option<&LastSigned>, request: &ProposedHead, now: UnixSeconds) -> 
         0 => ClockStatus::Steady,
         seconds => ClockStatus::WentBack { seconds },
     };
-    match last {
-        Some(last) if last.size == request.size => Decision::SignAgain { state, clock },
-        Some(_) | None => Decision::Sign { state, clock },
-    }
+    Decision::Sign { state, clock }
 }
 
 #[cfg(test)]
@@ -224,13 +199,6 @@ mod tests {
         }
     }
 
-    fn sign_again(size: u64, name: &str, time: u64) -> Decision {
-        Decision::SignAgain {
-            state: signed(size, name, time),
-            clock: ClockStatus::Steady,
-        }
-    }
-
     #[test]
     fn a_tree_is_signed_once_its_own_root_is_the_one_asked_for() {
         check(vec![
@@ -259,7 +227,7 @@ mod tests {
                 at_asked: Some("r5"),
                 at_signed: None,
                 clocks: (NOW, NOW),
-                decision: sign_again(5, "r5", NOW),
+                decision: sign(5, "r5", NOW),
             },
             Row {
                 label: "the same head again in the same second",
@@ -268,7 +236,7 @@ mod tests {
                 at_asked: Some("r5"),
                 at_signed: None,
                 clocks: (NOW, NOW),
-                decision: sign_again(5, "r5", NOW),
+                decision: sign(5, "r5", NOW),
             },
         ]);
     }
@@ -381,7 +349,7 @@ mod tests {
                 at_asked: Some("r3"),
                 at_signed: None,
                 clocks: (NOW - 30, NOW),
-                decision: Decision::SignAgain {
+                decision: Decision::Sign {
                     state: signed(3, "r3", NOW),
                     clock,
                 },
@@ -414,28 +382,6 @@ mod tests {
                 decision: Decision::Mismatch { own: root("r5") },
             },
         ]);
-    }
-
-    #[test]
-    fn only_a_wrong_tree_stops_the_node() {
-        assert!(Decision::Mismatch { own: root("x") }.stops_cosigning());
-        assert!(
-            Decision::OwnTreeRewritten {
-                signed: signed(1, "r", 0),
-                own: root("x")
-            }
-            .stops_cosigning()
-        );
-        assert!(!Decision::NotYet.stops_cosigning());
-        assert!(
-            !Decision::RequesterBehind {
-                signed: TreeSize::new(1)
-            }
-            .stops_cosigning()
-        );
-        assert!(!Decision::ClockAhead { ahead_seconds: 61 }.stops_cosigning());
-        assert!(!sign(1, "r", 0).stops_cosigning());
-        assert!(!sign_again(1, "r", 0).stops_cosigning());
     }
 
     #[test]

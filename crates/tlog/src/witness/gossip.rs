@@ -143,11 +143,6 @@ impl Gossip {
         self.agreement.is_contradicted()
     }
 
-    /// Records another result of an exchange with `peer`.
-    pub fn record_comparison(&mut self, peer: u64, comparison: Comparison, now: Duration) {
-        self.agreement.record(peer, comparison, now);
-    }
-
     /// Whether this node agrees with the majority of `nodes` nodes, itself included.
     pub fn majority_status(&self, nodes: usize, now: Duration) -> MajorityStatus {
         self.agreement.status(nodes, now)

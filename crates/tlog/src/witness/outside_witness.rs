@@ -36,7 +36,6 @@ pub enum WitnessDecision {
     /// Save `seen` durably, then cosign this checkpoint at this time.
     Cosign {
         checkpoint: Checkpoint,
-        /// The witness's own time.
         time: UnixSeconds,
         /// What to save before the signature is sent.
         seen: LastSeen,
@@ -47,16 +46,13 @@ pub enum WitnessDecision {
 
 #[derive(Clone, Copy, Debug, PartialEq, Eq, thiserror::Error)]
 pub enum Decline {
-    /// The checkpoint belongs to another log.
     #[error("unknown log")]
     UnknownOrigin,
-    /// No signature line of a known log key verifies.
     #[error("no signature of the log verifies")]
     NoLogSignature,
     /// A line of a known key does not verify, so somebody has tampered with it.
     #[error("a known key's signature does not verify")]
     BadSignature,
-    /// Fewer nodes cosigned than the witness requires.
     #[error("{have} of the log's nodes cosigned; {need} are needed")]
     BelowQuorum {
         /// Distinct nodes with a valid cosignature.
@@ -157,15 +153,9 @@ impl Witness {
         if count_signers(&self.log_keys, signed)? == 0 {
             return Err(Decline::NoLogSignature);
         }
-        let signer_count = count_signers(&self.cosigners, signed)?;
-        let quorum = self.quorum;
-        if signer_count < quorum {
-            return Err(Decline::BelowQuorum {
-                have: signer_count,
-                need: quorum,
-            });
-        }
-        Ok(())
+        let have = count_signers(&self.cosigners, signed)?;
+        let need = self.quorum;
+        (have >= need).ok_or(Decline::BelowQuorum { have, need })
     }
 }
 
@@ -200,7 +190,7 @@ fn check_growth(last: Option<&LastSeen>, request: &AddCheckpoint) -> Result<(), 
     if checkpoint.size == prior.size && checkpoint.root != prior.root {
         return Err(Decline::OtherRoot);
     }
-    let consistent = if prior.size == TreeSize::ZERO {
+    let is_consistent = if prior.size == TreeSize::ZERO {
         // Every tree extends the empty one, so there is nothing to prove.
         request.proof.hashes.is_empty()
     } else {
@@ -209,11 +199,7 @@ fn check_growth(last: Option<&LastSeen>, request: &AddCheckpoint) -> Result<(), 
             .verify(prior.size, checkpoint.size, &prior.root, &checkpoint.root)
             .is_ok()
     };
-    if consistent {
-        Ok(())
-    } else {
-        Err(Decline::Inconsistent)
-    }
+    is_consistent.ok_or(Decline::Inconsistent)
 }
 
 #[derive(Clone, Copy, Debug, PartialEq, Eq, thiserror::Error)]

@@ -10,7 +10,6 @@ use crate::note::{CheckpointError, Limits, SignedCheckpoint, b64, parse_decimal}
 /// Most bytes of a body: the old size, 63 hashes and a checkpoint.
 pub const MAX_REQUEST_BYTES: usize = Limits::CHECKPOINT.bytes + 45 * MAX_PROOF_HASHES + 64;
 
-/// A checkpoint for a witness to cosign.
 #[derive(Clone, Debug, PartialEq, Eq)]
 pub struct AddCheckpoint {
     /// The size the log believes the witness saw last; 0 for none.

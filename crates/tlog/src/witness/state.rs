@@ -38,14 +38,11 @@ impl LastSigned {
         if version != VERSION {
             return Err(StateError::Version);
         }
+        let number = |text| parse_decimal(text).ok_or(StateError::Malformed);
         Ok(Self {
-            size: parse_decimal(size)
-                .map(TreeSize::new)
-                .ok_or(StateError::Malformed)?,
+            size: TreeSize::new(number(size)?),
             root: b64::decode_hash(root).ok_or(StateError::Malformed)?,
-            time: parse_decimal(time)
-                .map(UnixSeconds::new)
-                .ok_or(StateError::Malformed)?,
+            time: UnixSeconds::new(number(time)?),
         })
     }
 }

@@ -8,6 +8,7 @@ use tlog::{
     UnixSeconds, VerifierKey, sha256,
 };
 
+use std::collections::BTreeMap;
 use std::time::Duration;
 
 use crate::evidence::{EvidenceError, parse_evidence};
@@ -156,7 +157,7 @@ fn the_logs_own_key_accuses_nobody() {
     // A node that has the key lies, so a majority must actually agree. No majority has outvoted
     // this node.
     assert_eq!(gossip.majority_status(3, now), MajorityStatus::InDoubt);
-    gossip.record_comparison(3, Comparison::Agrees, now);
+    gossip.record_exchange(3, &BTreeMap::new(), Some(Comparison::Agrees), now);
     assert_eq!(gossip.majority_status(3, now), MajorityStatus::Sound);
 }
 

@@ -186,19 +186,17 @@ impl Node {
         };
         let last = self.last.as_ref().map(|(last, _)| last);
         match decide_cosigning(last, &proposal, &own_roots, &clocks) {
-            Decision::Sign { state, .. } | Decision::SignAgain { state, .. } => {
+            Decision::Sign { state, .. } => {
                 let line = self.signers.cosigner.cosign(checkpoint, state.time);
                 let signed = SignedCheckpoint::new(checkpoint.clone(), line.clone());
                 self.last = Some((state, signed));
                 Some(line)
             }
-            decision @ (Decision::NotYet
-            | Decision::RequesterBehind { .. }
-            | Decision::Mismatch { .. }
-            | Decision::OwnTreeRewritten { .. }
-            | Decision::ClockAhead { .. }) => {
-                assert!(!decision.stops_cosigning(), "{decision:?}");
+            Decision::NotYet | Decision::RequesterBehind { .. } | Decision::ClockAhead { .. } => {
                 None
+            }
+            decision @ (Decision::Mismatch { .. } | Decision::OwnTreeRewritten { .. }) => {
+                panic!("the node would stop cosigning: {decision:?}")
             }
         }
     }
@@ -264,7 +262,8 @@ impl Node {
                 .with_own_tree
                 .filter(|_| comparison.signers.contains(peer.verifier()))
             {
-                self.gossip.record_comparison(from, own, at);
+                self.gossip
+                    .record_exchange(from, &BTreeMap::new(), Some(own), at);
             }
             if comparison.with_own_tree == Some(Comparison::Differs)
                 && self.gossip.majority_status(3, at) == MajorityStatus::Outvoted

@@ -163,8 +163,7 @@ fn check_machine(
     used_names: &mut UsedNames,
 ) -> Result<(), LineError> {
     if !used_names.ordinals.insert(node.ordinal) {
-        let what = format!("ordinal {} is listed twice", node.ordinal);
-        return Err(LineError::new(line, what));
+        return Err(listed_twice(line, &format!("ordinal {}", node.ordinal)));
     }
     used_names.add_id(line, &node.id)?;
     if node.log_key.name() != manifest.origin.key_name() {
@@ -195,27 +194,22 @@ struct UsedNames {
 
 impl UsedNames {
     fn add_id(&mut self, line: u32, id: &NodeId) -> Result<(), LineError> {
-        if self.ids.insert(id.to_string()) {
-            return Ok(());
-        }
-        let what = format!("the id `{id}` is listed twice");
-        Err(LineError::new(line, what))
+        let is_new = self.ids.insert(id.to_string());
+        is_new.ok_or_else(|| listed_twice(line, &format!("the id `{id}`")))
     }
 
     fn add_name(&mut self, line: u32, key: &VerifierKey) -> Result<(), LineError> {
-        if self.names.insert(key.name().to_string()) {
-            return Ok(());
-        }
-        let what = format!("the key name `{}` is listed twice", key.name());
-        Err(LineError::new(line, what))
+        let is_new = self.names.insert(key.name().to_string());
+        is_new.ok_or_else(|| listed_twice(line, &format!("the key name `{}`", key.name())))
     }
 
     /// Refuses a key that was used before. A key with two roles would count as two signers.
     fn add_key(&mut self, line: u32, key: &VerifierKey) -> Result<(), LineError> {
-        if self.keys.insert(*key.public_bytes()) {
-            return Ok(());
-        }
-        let what = format!("the key of `{}` is listed twice", key.name());
-        Err(LineError::new(line, what))
+        let is_new = self.keys.insert(*key.public_bytes());
+        is_new.ok_or_else(|| listed_twice(line, &format!("the key of `{}`", key.name())))
     }
+}
+
+fn listed_twice(line: u32, what: &str) -> LineError {
+    LineError::new(line, format!("{what} is listed twice"))
 }

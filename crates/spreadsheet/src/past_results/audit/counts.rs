@@ -9,7 +9,6 @@ use caucus::{
 
 use super::findings::{FindingsByCode, SnapshotChecks};
 
-/// How many out of how many.
 #[derive(Debug, Clone, Copy, Default, PartialEq, Eq, derive_more::Display)]
 #[display("{matching} of {total}")]
 pub struct MatchRate {
@@ -29,7 +28,6 @@ impl MatchRate {
     }
 }
 
-/// How well the rules reproduce the published awards.
 #[derive(Debug, Clone, Copy, Default, PartialEq, Eq)]
 pub struct ReproducedAwards {
     /// Precincts with groups and without contradictions in totals, alignments or sums of delegates.

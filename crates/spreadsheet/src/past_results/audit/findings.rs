@@ -32,7 +32,6 @@ const EVENT_CHECKS: [FindingCode; 9] = [
     FindingCode::SilentWhileNeighboursReport,
 ];
 
-/// Checks of delegates and of their equivalents.
 const EQUIVALENT_CHECKS: [FindingCode; 15] = [
     FindingCode::DelegatesMissing,
     FindingCode::OverAwarded,
@@ -55,7 +54,6 @@ const EQUIVALENT_CHECKS: [FindingCode; 15] = [
 /// number of equal sheets.
 const MAX_NAMED_DUPLICATES: usize = 8;
 
-/// A snapshot, with everything that its checks need.
 #[derive(Clone, Copy)]
 pub(super) struct SnapshotChecks<'a> {
     pub(super) rules: &'a ElectionRules,
@@ -143,7 +141,6 @@ impl<'a> SnapshotChecks<'a> {
         sheet_findings
     }
 
-    /// Finds sheets with the same counts.
     fn add_duplicates(self, by_code: &mut FindingsByCode) {
         // The key is a fingerprint with the column that it covers, or with none if it covers all columns.
         let mut by_fingerprint: BTreeMap<_, Vec<UnitId>> = BTreeMap::new();

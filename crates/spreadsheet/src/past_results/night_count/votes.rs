@@ -10,7 +10,6 @@ use crate::{FieldError, Row, Table, TableError, short_list};
 
 pub(super) const VOTE_COLUMNS: [&str; 4] = ["county", "precinct", "candidate", "votes"];
 
-/// How many lines a warning names.
 const MAX_LINES: usize = 5;
 
 pub(super) struct VotesFile<'a> {

@@ -45,7 +45,6 @@ pub struct HeadComparison {
 }
 
 impl Heads {
-    /// No heads of this log yet.
     pub const fn new(origin: Origin) -> Self {
         Self {
             origin,
@@ -111,13 +110,11 @@ impl Heads {
         comparable
     }
 
-    /// Records a contradiction that was found elsewhere.
     pub fn record_contradiction(&mut self, evidence: &Contradiction) {
         self.equivocators
             .extend(evidence.double_signers().iter().cloned());
     }
 
-    /// The keys proven to have signed two histories.
     pub const fn equivocators(&self) -> &BTreeSet<VerifierKey> {
         &self.equivocators
     }

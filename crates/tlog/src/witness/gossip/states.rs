@@ -87,7 +87,6 @@ impl StateMismatches {
         }
     }
 
-    /// The places at which to compare with `peer` again.
     pub fn positions_to_recheck(&self, peer: u64) -> Vec<DigestPosition> {
         let mismatches = self.mismatches.get(&peer);
         mismatches
