@@ -26,7 +26,6 @@ const AS_OF: HeaderName = HeaderName::from_static("tally-as-of");
 /// for two more while it fetches the next.
 const BRIEF_CACHE: &str = "public, max-age=1, stale-while-revalidate=2";
 
-/// The headers of a response with published results.
 #[derive(Debug, Clone, Copy)]
 pub(crate) struct ResultsCacheHeaders {
     age_ms: u64,

@@ -372,15 +372,6 @@ impl Core {
         TreeSize::new(self.replica.applied_watch().borrow().tree_size)
     }
 
-    /// Admits this node's directory to a running cluster.
-    pub(crate) fn join_cluster(&self) -> Result<(), tonic::Status> {
-        self.disk.membership.join().map_err(|error| {
-            tracing::error!(%error, "the admission could not be saved");
-            self.fail_on_disk_error(&error);
-            tonic::Status::internal("the admission could not be saved on this node's disk")
-        })
-    }
-
     /// For how long the disk has finished no write although the log or a signature waits for one.
     pub(crate) fn disk_stall_time(&self) -> Duration {
         let accepted_end = self.replica.last_log_index();
@@ -428,7 +419,6 @@ impl Core {
         self.gossip.lock()
     }
 
-    /// Records a peer's clock, received now.
     pub(crate) fn record_clock(&self, peer: u64, clock: UnixSeconds) {
         let own_time = self.clock.since_epoch();
         let now = self.uptime();

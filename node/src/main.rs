@@ -183,7 +183,7 @@ async fn run_node(config: Config, reload_level: impl Fn()) -> Result<(), NodeErr
     service_manager::notify_status("opening the data directory");
     let node = RunningNode::start(config).await?;
     service_manager::notify_ready();
-    let mut notify_loop = Box::pin(service_manager::keep_notifying(&node));
+    let mut notify_loop = service_manager::keep_notifying(&node);
     let failure = loop {
         tokio::select! {
             _ = terminate.recv() => break None,

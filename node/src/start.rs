@@ -9,17 +9,14 @@ use std::path::PathBuf;
 use std::sync::Arc;
 use std::time::Duration;
 
-use crate::telemetry::{LabelValues, Metrics};
+use crate::telemetry::Metrics;
 use axum::Router;
 use axum_server::Handle;
-use caucus::Standing;
 use futures::future::BoxFuture;
-use headquarters::Queue;
 use replica::ReplicaConfig;
 use replica::grpc::{GrpcTransport, Incarnations, PeerGuard, TransportConfig, certificate_check};
 use replica::interfaces::State as _;
 use replica::rocks::RocksLog;
-use results::{Download, Format};
 use tokio::task::JoinHandle;
 use tokio::time::timeout;
 use tokio_util::sync::CancellationToken;
@@ -116,7 +113,8 @@ impl RunningNode {
         let peer_credentials = PeerCredentials::load(&config.peers, secret_policy)?;
         let token = MetricsToken::load(&config.operations, secret_policy)?;
         let listeners = Listeners::bind(&config)?;
-        let metrics = Arc::new(new_metrics()?);
+        let metrics = Metrics::new().map(Arc::new);
+        let metrics = metrics.map_err(|error| NodeError::system("register the metrics", error))?;
         config.limits.connections = open_files::raise_limit(config.limits.connections)?;
         let whoami = whoami(&config, &keys, &peer_credentials);
         let disk = open::open_disk(&config, &whoami, keys, &metrics)?;
@@ -207,17 +205,6 @@ impl RunningNode {
         if let Some(trace) = &self.trace {
             trace.reopen();
         }
-    }
-
-    /// One line with its role, the members, how many precincts have reported, and any problems.
-    pub fn summary(&self) -> BoxFuture<'_, String> {
-        Box::pin(service_manager::summary(&self.core))
-    }
-
-    /// Returns once consensus, the state machine and the database have each answered. None of them waits for another
-    /// node for this.
-    pub fn ping(&self) -> BoxFuture<'_, Result<(), NodeError>> {
-        Box::pin(self.core.ping())
     }
 
     /// Stops the node in order: it refuses new submissions, hands over leadership, finishes the calls in progress and
@@ -329,19 +316,6 @@ async fn flush(core: &Arc<Core>) {
     }
 }
 
-fn new_metrics() -> Result<Metrics, NodeError> {
-    let mut export_formats = Format::ALL.map(Format::as_str).to_vec();
-    export_formats.push(Download::Press.as_str());
-    let names = LabelValues {
-        refusal_codes: &caucus::Refusal::ALL_CODES,
-        standings: &Standing::ALL.map(Standing::as_str),
-        queues: &Queue::ALL.map(Queue::name),
-        export_formats: &export_formats,
-        version: files::VERSION,
-    };
-    Metrics::new(names).map_err(|error| NodeError::system("register the metrics", error))
-}
-
 fn whoami(config: &Config, keys: &NodeKeys, credentials: &PeerCredentials) -> NodeIdentity {
     NodeIdentity {
         id: config.id.clone(),
@@ -360,9 +334,12 @@ fn new_transport(
     credentials: &PeerCredentials,
     consensus: &ConsensusRuntime,
 ) -> Result<Arc<GrpcTransport>, NodeError> {
-    let genesis = tlog::b64::encode_hash(&whoami.genesis);
-    let client = credentials.client.clone();
-    let transport_config = TransportConfig::new(genesis, whoami.ordinal, incarnation, client);
+    let transport_config = TransportConfig {
+        genesis: tlog::b64::encode_hash(&whoami.genesis),
+        own_ordinal: whoami.ordinal,
+        incarnation,
+        tls: credentials.client.clone(),
+    };
     GrpcTransport::new(transport_config, consensus.handle.clone())
         .map(Arc::new)
         .map_err(|error| NodeError::Replica(error.to_string()))

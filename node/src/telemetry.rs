@@ -20,4 +20,4 @@ pub use labels::{
     CertificateUse, CosignResult, DeskAccess, ForwardResult, ImageRefusal, Label, Lane, NodeCheck,
     ReceiptLevel, RejectReason, SubmissionOutcome,
 };
-pub use metrics::{LabelValues, Metrics, MetricsError};
+pub use metrics::{Metrics, MetricsError};

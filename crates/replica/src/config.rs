@@ -74,7 +74,6 @@ pub struct ReplicaConfig {
     pub announce_delay: Duration,
     /// Most proposals waiting to be written to the log. If the queue is full, proposing waits.
     pub max_queued_proposals: u64,
-    /// A snapshot is made after this many entries.
     pub entries_per_snapshot: u64,
     /// Entries kept although a snapshot covers them, so that a node can catch up from the log after
     /// a short absence. At least `entries_per_snapshot`.

@@ -163,7 +163,7 @@ async fn truncate_conflicting<L: Log>(
     let Some(record) = records.into_iter().next() else {
         return Ok(());
     };
-    let entry = wire::entry_from_bytes(record.bytes).map_err(io::Error::other)?;
+    let entry = wire::entry_from_bytes(record.payload).map_err(io::Error::other)?;
     if entry.log_id == last {
         return Ok(());
     }

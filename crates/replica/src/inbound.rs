@@ -39,7 +39,7 @@ pub struct Inbound<S: State> {
     torn_log: Arc<TornLogRecovery>,
     watermark: Arc<DurableWatermark>,
     links: Arc<Links>,
-    ordinal: u64,
+    pub(crate) ordinal: u64,
     blocking: BlockingExecutor,
     snapshot_deadline: Duration,
     incoming: Arc<IncomingSnapshots>,
@@ -84,11 +84,6 @@ impl<S: State> Inbound<S> {
             snapshot_deadline: config.snapshot_deadline,
             incoming: Arc::default(),
         }
-    }
-
-    /// This node's ordinal, which `tally-to` must name.
-    pub fn ordinal(&self) -> u64 {
-        self.ordinal
     }
 
     pub async fn vote(

@@ -16,16 +16,9 @@ use proto::raft;
 
 use crate::membership::PeerNode;
 
+/// The payload of a record is the encoded `tally.raft.v1.Entry`.
+pub use store::Entry as Record;
 pub use store::{CopiedFile as ImageFile, Position};
-
-/// One entry as the log stores it.
-#[derive(Clone, Debug, PartialEq, Eq)]
-pub struct Record {
-    /// Its position. The term never falls from one entry to the next.
-    pub position: Position,
-    /// The encoded `tally.raft.v1.Entry`.
-    pub bytes: Bytes,
-}
 
 #[derive(Clone, Debug, Default, PartialEq, Eq)]
 pub struct Bounds {
@@ -107,7 +100,6 @@ pub trait Log: Send + Sync + 'static {
 pub trait State: Tables + Send + Sync + 'static {
     /// A frozen copy, to be sent to a replica that has fallen behind.
     type Image: Image;
-    /// A copy that is being received.
     type IncomingImage: IncomingImage<Image = Self::Image>;
 
     /// The label of the last commit: its encoded log position and membership. `None` before the first commit.

@@ -64,7 +64,6 @@ pub use inbound::Inbound;
 pub use leader_watchdog::{LeaderHealthSource, leader_test_entry};
 pub use links::LinkMap;
 pub use membership::{MembersStatus, PeerNode};
-pub use membership_change::FormerVoter;
 pub use propose::deadline_for;
 pub use read_index::CoalescedReadIndex;
 pub use state_machine::replay;
@@ -222,12 +221,6 @@ impl<S: State> Replica<S> {
         }
     }
 
-    /// Whether this node belongs to a cluster already.
-    pub async fn is_initialized(&self) -> Result<bool, Error> {
-        let call = self.inner.raft.is_initialized();
-        self.inner.rng.run_seeded(call).await.map_err(Error::fatal)
-    }
-
     fn not_leader(&self, forward: &ForwardToLeader<TypeConfig>) -> Error {
         let is_other = |leader: &u64| *leader != self.inner.config.ordinal;
         Error::NotLeader {
@@ -267,7 +260,8 @@ impl<S: State> Replica<S> {
 
     /// Returns once consensus and the state machine have each answered: both still work.
     pub async fn ping(&self) -> Result<(), Error> {
-        self.is_initialized().await?;
+        let call = self.inner.rng.run_seeded(self.inner.raft.is_initialized());
+        call.await.map_err(Error::fatal)?;
         let call = self.inner.raft.with_state_machine(|_| Box::pin(async {}));
         self.inner.rng.run_seeded(call).await.map_err(Error::fatal)
     }

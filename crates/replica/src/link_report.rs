@@ -31,7 +31,6 @@ pub(crate) struct WatchdogStatus {
     pub(crate) has_waiting_report: bool,
     /// The leader under which it has waited too long for a checkpoint.
     pub(crate) accused_leader: Option<u64>,
-    /// Whether it could not use the lead.
     pub(crate) cannot_lead: bool,
 }
 

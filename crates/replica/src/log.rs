@@ -74,8 +74,8 @@ impl<L: Log> LogStore<L> {
         records
             .into_iter()
             .map(|record| {
-                let entry = wire::entry_from_bytes(record.bytes).map_err(corrupt)?;
-                if entry.log_id.index == record.position.index {
+                let entry = wire::entry_from_bytes(record.payload).map_err(corrupt)?;
+                if entry.log_id.index == record.index {
                     Ok(entry)
                 } else {
                     Err(corrupt("a log entry with another index than its record"))
@@ -87,13 +87,6 @@ impl<L: Log> LogStore<L> {
 
 fn corrupt(what: impl Display) -> io::Error {
     io::Error::new(io::ErrorKind::InvalidData, what.to_string())
-}
-
-fn position(log_id: LogId) -> Position {
-    Position {
-        index: log_id.index,
-        term: log_id.leader_id.term,
-    }
 }
 
 fn half_open(range: &impl RangeBounds<u64>) -> Range<u64> {
@@ -225,8 +218,9 @@ impl<L: Log> RaftLogStorage<TypeConfig> for LogStore<L> {
             .map(|entry| {
                 last = Some(entry.log_id);
                 Record {
-                    position: position(entry.log_id),
-                    bytes: wire::entry_to_bytes(entry),
+                    index: entry.log_id.index,
+                    term: entry.log_id.leader_id.term,
+                    payload: wire::entry_to_bytes(entry),
                 }
             })
             .collect();
@@ -267,7 +261,11 @@ impl<L: Log> RaftLogStorage<TypeConfig> for LogStore<L> {
 
     async fn purge(&mut self, to: LogId) -> io::Result<()> {
         let encoded_log_id = wire::log_id_to_bytes(to);
-        self.log.purge_to(position(to), encoded_log_id).await?;
+        let position = Position {
+            index: to.index,
+            term: to.leader_id.term,
+        };
+        self.log.purge_to(position, encoded_log_id).await?;
         // Everything up to here is on disk, in the log or in a snapshot, even if the snapshot ends
         // beyond the log.
         self.torn_log.record_flushed(Some(to));

@@ -19,12 +19,6 @@ use crate::membership::{MAX_NODES, PeerNode};
 use crate::types::LogId;
 use crate::{Replica, ReplicaStatus, Role};
 
-#[derive(Clone, Copy, Debug, PartialEq, Eq)]
-pub enum FormerVoter {
-    Remove,
-    KeepAsLearner,
-}
-
 impl<S: State> Replica<S> {
     /// Adds a node that receives the log but has no vote. Its progress is in the status as
     /// `matched`.
@@ -61,22 +55,19 @@ impl<S: State> Replica<S> {
         self.change(expected_index, change, true).await
     }
 
-    /// Makes exactly `voters` the voters, in one joint step. Each must be a member. `former`
-    /// decides what happens to a voter that loses its vote. This also completes a change that
-    /// stopped between its two entries.
+    /// Makes exactly `voters` the voters, in one joint step. Each must be a member. A voter that loses its vote
+    /// is removed. This also completes a change that stopped between its two entries.
     pub async fn change_voters(
         &self,
         expected_index: u64,
         voters: BTreeSet<u64>,
-        former: FormerVoter,
     ) -> Result<(), Error> {
         let status = self.leader_status()?;
         if !status.is_joint_membership && status.members.voters == voters {
             return Ok(());
         }
         let change = ChangeMembers::ReplaceAllVoters(voters);
-        let keep_as_learner = former == FormerVoter::KeepAsLearner;
-        self.change(expected_index, change, keep_as_learner).await
+        self.change(expected_index, change, false).await
     }
 
     pub async fn remove_learner(&self, expected_index: u64, ordinal: u64) -> Result<(), Error> {

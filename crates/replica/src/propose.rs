@@ -30,7 +30,7 @@ impl<S: State> Replica<S> {
     /// outcome is final and the same on every node. Dropping the future does not withdraw the
     /// command.
     pub async fn propose(&self, command: Command) -> Result<Outcome, Error> {
-        self.propose_command(codec::encode(command)).await
+        self.propose_with_level(command, RuleLevel::FIRST).await
     }
 
     /// Like [`propose`](Self::propose), and raises the rule level for later entries to `level` if
@@ -40,8 +40,13 @@ impl<S: State> Replica<S> {
         command: Command,
         level: RuleLevel,
     ) -> Result<Outcome, Error> {
-        self.propose_command(codec::encode_with_level(command, level))
-            .await
+        let bytes = codec::encode_with_level(command, level);
+        match self.propose_bytes(bytes).await? {
+            Reply::Outcome(outcome) => Ok(outcome),
+            Reply::Nothing | Reply::Headquarters(_) => Err(Error::fatal(
+                "a ledger command got the reply of another kind of entry",
+            )),
+        }
     }
 
     /// Proposes a command for headquarters, which is JSON of crate [`headquarters`].
@@ -55,18 +60,6 @@ impl<S: State> Replica<S> {
             Reply::Headquarters(answer) => Ok(answer),
             Reply::Nothing | Reply::Outcome(_) => Err(Error::fatal(
                 "a headquarters command got the reply of another kind of entry",
-            )),
-        }
-    }
-
-    async fn propose_command(
-        &self,
-        bytes: Result<Bytes, codec::CodecError>,
-    ) -> Result<Outcome, Error> {
-        match self.propose_bytes(bytes).await? {
-            Reply::Outcome(outcome) => Ok(outcome),
-            Reply::Nothing | Reply::Headquarters(_) => Err(Error::fatal(
-                "a ledger command got the reply of another kind of entry",
             )),
         }
     }

@@ -103,7 +103,9 @@ impl<S: State> StateMachine<S> {
 pub async fn replay(log: &impl Log, state: &impl State, last_index: u64) -> io::Result<()> {
     let range = 0..last_index.saturating_add(1);
     let records = log.read(range, usize::MAX).await?.into_iter();
-    let entries: Result<_, _> = records.map(|it| wire::entry_from_bytes(it.bytes)).collect();
+    let entries: Result<_, _> = records
+        .map(|it| wire::entry_from_bytes(it.payload))
+        .collect();
     apply(state, entries.map_err(io::Error::other)?).map(drop)
 }
 

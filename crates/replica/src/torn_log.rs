@@ -56,14 +56,12 @@ impl TornLogRecovery {
         self.torn.load(Ordering::Acquire)
     }
 
-    /// Records that the log is on disk up to this entry.
     pub(crate) fn record_flushed(&self, last: Option<LogId>) {
         if self.is_torn() {
             self.flushed.send_modify(|it| *it = last.max(*it));
         }
     }
 
-    /// Waits until the log is on disk up to `last`.
     async fn until_flushed(&self, last: Option<LogId>) {
         let mut flushed = self.flushed.subscribe();
         // This cannot fail, because `self` owns the sender.

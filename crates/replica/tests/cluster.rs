@@ -121,12 +121,12 @@ impl Node {
 
     async fn start(&mut self) {
         let (log, state) = self.open();
-        let config = TransportConfig::new(
-            self.genesis.clone(),
-            self.ordinal,
-            incarnation_text(self.ordinal),
-            self.tls.clone(),
-        );
+        let config = TransportConfig {
+            genesis: self.genesis.clone(),
+            own_ordinal: self.ordinal,
+            incarnation: incarnation_text(self.ordinal),
+            tls: self.tls.clone(),
+        };
         let transport = GrpcTransport::new(config, Handle::current()).unwrap();
         let replica = Replica::start(
             settings(self.ordinal),

@@ -95,12 +95,12 @@ fn serve(server: Server, listener: TcpListener, peer_ca: &PeerCa) -> JoinHandle<
 
 /// The transport of node 1.
 fn transport(peer_ca: &PeerCa) -> GrpcTransport {
-    let config = TransportConfig::new(
-        GENESIS.to_owned(),
-        1,
-        incarnation_text(1),
-        peer_ca.tls_for(1),
-    );
+    let config = TransportConfig {
+        genesis: GENESIS.to_owned(),
+        own_ordinal: 1,
+        incarnation: incarnation_text(1),
+        tls: peer_ca.tls_for(1),
+    };
     GrpcTransport::new(config, Handle::current()).unwrap()
 }
 

@@ -26,7 +26,7 @@ use std::time::Duration;
 use bytes::Bytes;
 use ledger::{Memory, View};
 use replica::interfaces::State as _;
-use replica::{FormerVoter, Replica, codec};
+use replica::{Replica, codec};
 use tlog::LeafIndex;
 
 use cluster::{Cluster, Fault, SimNode, cluster, plan};
@@ -285,9 +285,7 @@ fn a_new_leader_changes_its_members_when_it_is_told_to() {
             let status = leader.status();
             let expected = status.membership_index.unwrap_or_default();
             let voters = [status.ordinal, former].into();
-            leader
-                .change_voters(expected, voters, FormerVoter::KeepAsLearner)
-                .await?;
+            leader.change_voters(expected, voters).await?;
             Ok(())
         });
         while !cluster.sim.step().unwrap() {}

@@ -25,12 +25,6 @@ pub struct DataDir {
     _lock: File,
 }
 
-/// Space on the directory's file system, for an unprivileged process.
-#[derive(Debug, Clone, Copy, PartialEq, Eq)]
-pub struct DiskSpace {
-    pub free_bytes: u64,
-}
-
 impl DataDir {
     /// Locks the directory for this process, and creates it (mode 0700) if it does not exist.
     pub fn lock(root: &Path) -> Result<Self, Error> {
@@ -169,12 +163,11 @@ impl DataDir {
         files::list(&self.snapshots_folder()?).map(BTreeSet::from_iter)
     }
 
-    pub fn space(&self) -> Result<DiskSpace, Error> {
+    /// Space on the directory's file system, for an unprivileged process.
+    pub fn free_bytes(&self) -> Result<u64, Error> {
         let stats = statvfs(&self.root)
             .map_err(|error| Error::file("read the free space of", &self.root, error.into()))?;
-        Ok(DiskSpace {
-            free_bytes: stats.f_bavail.saturating_mul(stats.f_frsize),
-        })
+        Ok(stats.f_bavail.saturating_mul(stats.f_frsize))
     }
 
     pub(crate) fn block_cache(&self) -> &BlockCache {
@@ -309,7 +302,7 @@ mod tests {
     #[test]
     fn room_is_reported() {
         let folder = tempfile::tempdir().unwrap();
-        let space = DataDir::lock(folder.path()).unwrap().space().unwrap();
-        assert!(space.free_bytes > 0);
+        let directory = DataDir::lock(folder.path()).unwrap();
+        assert!(directory.free_bytes().unwrap() > 0);
     }
 }

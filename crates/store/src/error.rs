@@ -86,7 +86,6 @@ impl Error {
         }
     }
 
-    /// An error of the file system, with the name of the file.
     pub(crate) fn file(verb: &str, path: &Path, source: io::Error) -> Self {
         Self::disk(format!("{verb} `{}`", path.display()), source)
     }

@@ -9,6 +9,7 @@ use std::fs::{self, File, OpenOptions};
 use std::io::{self, Write as _};
 use std::os::unix::fs::FileExt as _;
 use std::path::{Path, PathBuf};
+use std::sync::atomic::{AtomicBool, Ordering};
 
 use crate::error::Error;
 
@@ -110,6 +111,42 @@ impl DurableFile {
 
 /// The size of a sector, which a disk writes completely or not at all.
 const SECTOR_BYTES: usize = 512;
+
+/// A folder that is deleted when this value is dropped, unless it is kept.
+#[derive(Debug)]
+pub struct Folder {
+    pub path: PathBuf,
+    is_kept: AtomicBool,
+}
+
+impl Folder {
+    pub fn temporary(path: PathBuf) -> Self {
+        let is_kept = AtomicBool::new(false);
+        Self { path, is_kept }
+    }
+
+    pub(crate) fn kept(path: PathBuf) -> Self {
+        let is_kept = AtomicBool::new(true);
+        Self { path, is_kept }
+    }
+
+    pub fn keep(&self) {
+        self.is_kept.store(true, Ordering::Release);
+    }
+
+    pub(crate) fn discard(&self) {
+        self.is_kept.store(false, Ordering::Release);
+    }
+}
+
+impl Drop for Folder {
+    fn drop(&mut self) {
+        if !self.is_kept.load(Ordering::Acquire) {
+            // If this fails, the next start deletes it.
+            let _ = fs::remove_dir_all(&self.path);
+        }
+    }
+}
 
 /// Writes `bytes` to `path` so that a crash leaves either the old file or the new one.
 ///

@@ -36,9 +36,9 @@ mod options;
 mod rewrite;
 mod state;
 
-pub use directory::{DataDir, DiskSpace};
+pub use directory::DataDir;
 pub use error::Error;
-pub use files::{DurableFile, write_durably};
+pub use files::{DurableFile, Folder, write_durably};
 pub use hashed_files::{HashedFiles, TransferState};
 pub use identity::{Identity, Incarnation};
 pub use log::{

@@ -71,7 +71,6 @@ impl Entry {
     }
 }
 
-/// The end of the purged part of the log.
 #[derive(Debug, Clone, PartialEq, Eq)]
 pub struct PurgePoint {
     pub position: Position,
@@ -106,10 +105,6 @@ pub type Callback = Box<dyn FnOnce(Result<(), Error>) + Send>;
 #[derive(Debug, Clone, Copy, PartialEq, Eq)]
 pub struct GroupCommit {
     pub operations: usize,
-    /// Entries among them.
-    pub entries: usize,
-    /// Bytes of keys and values.
-    pub bytes: usize,
     /// From the call of RocksDB to its return, the fsync included.
     pub write_duration: Duration,
     /// Whether there was an fsync. A group that consists only of lazy saves needs none.
@@ -119,10 +114,6 @@ pub struct GroupCommit {
 /// Receives the events of a log. Called on the writer's thread, so it must not block.
 pub trait LogObserver: Send + Sync {
     fn on_group_written(&self, _group: &GroupCommit) {}
-
-    /// Everything below `end` is now durable. Call [`LogDb::flushed_end`] again before a decision
-    /// that depends on it: a truncation lowers it at once and is not reported here.
-    fn on_flushed(&self, _end: u64) {}
 
     /// The writer has stopped after an error and will never write again: end the process.
     fn on_stopped(&self, _reason: &str) {}

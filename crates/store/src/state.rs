@@ -90,12 +90,6 @@ impl StateStore {
         Arc::clone(&self.current.read())
     }
 
-    /// Writes a copy of the current state into `path`, which must not exist, and lists its files.
-    /// They are hard links where the file system allows, so this takes milliseconds and little room.
-    pub fn write_copy(&self, path: &Path) -> Result<Vec<CopiedFile>, Error> {
-        self.current().write_copy(path)
-    }
-
     /// Opens the copy in `path` for reading. Neither the copy nor the current state is changed.
     pub fn open_copy(&self, path: &Path) -> Result<StateDb, Error> {
         StateDb::open_for_reading(path, &self.tables, &self.cache)

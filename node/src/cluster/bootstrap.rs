@@ -147,7 +147,7 @@ pub(crate) fn agree_to_members(core: &Core, members_hash: Hash) -> Result<(), St
     Ok(())
 }
 
-fn to_status(core: &Core, error: &AdmitError) -> Status {
+pub(crate) fn to_status(core: &Core, error: &AdmitError) -> Status {
     match error {
         AdmitError::WrongState(_) => Status::failed_precondition(error.to_string()),
         AdmitError::Disk(cause) => {

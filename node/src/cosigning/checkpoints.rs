@@ -32,7 +32,6 @@ pub(crate) use times::cosign_time;
 /// The largest record content: a level and the largest checkpoint.
 const MAX_RECORD: usize = 1 + tlog::Limits::CHECKPOINT.bytes;
 
-/// Bytes before a record's content.
 const HEADER_BYTES: u64 = 12;
 
 /// Bytes of a record between its length and its checkpoint.

@@ -59,7 +59,6 @@ impl CompletionTracker {
         self.0.lock().forwarded_at.insert(node, now);
     }
 
-    /// Whether a caller may be waiting for a receipt at a node.
     pub(crate) fn may_await_receipt(&self, node: u64, now: Duration) -> bool {
         let forwarded_at = self.0.lock().forwarded_at.get(&node).copied();
         forwarded_at.is_some_and(|at| now.saturating_sub(at) <= CALLER_WINDOW)

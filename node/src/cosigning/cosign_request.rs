@@ -179,8 +179,6 @@ fn handle_declined(
             core.stop_cosigning(StopKind::TreeRewritten, reason);
             Err(Refusal::Rewrite)
         }
-        Decision::NotYet | Decision::Sign { .. } | Decision::SignAgain { .. } => {
-            Err(Refusal::NotYet)
-        }
+        Decision::NotYet | Decision::Sign { .. } => Err(Refusal::NotYet),
     }
 }

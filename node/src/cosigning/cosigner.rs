@@ -75,7 +75,6 @@ struct CosignerMemory {
     last: Option<LastSigned>,
     /// The newest line that this process has signed, with its content.
     line: Option<(LastSigned, SignatureLine)>,
-    /// When the flush began that is in progress.
     flush_start: Option<Instant>,
     /// When this process last signed a new tree.
     signed_at: Option<Instant>,
@@ -180,7 +179,7 @@ impl<F: ChecksummedFile> Cosigner<F> {
             at_signed_size,
         };
         match gate::decide_cosigning(last.as_ref(), &tree, &own_roots, &clocks) {
-            Decision::Sign { state, clock } | Decision::SignAgain { state, clock } => {
+            Decision::Sign { state, clock } => {
                 warn_of_clock(clock);
                 // Without this flush, a power failure could erase the record of this signature. If the log or the
                 // directory was then replaced, the node could sign another root for the same size.
@@ -391,7 +390,10 @@ mod tests {
         let folder = tempfile::tempdir().unwrap();
         let cosigner = open(folder.path(), true).unwrap();
         let other = ask(&cosigner, 7, root(TreeSize::new(8)));
-        assert!(matches!(other, SignOutcome::Declined(decision) if decision.stops_cosigning()));
+        assert!(matches!(
+            other,
+            SignOutcome::Declined(Decision::Mismatch { .. })
+        ));
         let stop = CosigningStop::new(StopKind::OtherTree, "another root at size 7");
         cosigner.stop(stop.clone()).unwrap();
         drop(cosigner);

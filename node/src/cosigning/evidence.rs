@@ -48,8 +48,8 @@ impl Evidence {
         if path.exists() {
             return;
         }
-        let limits = limits_for(kind, label);
-        if !self.reserve(&limits) {
+        let (limits, max_files) = limits_for(kind, label);
+        if !self.reserve(&limits, max_files) {
             tracing::debug!(
                 kind,
                 about = label,
@@ -72,72 +72,50 @@ impl Evidence {
     }
 
     /// Counts a file towards each of these limits, if at least one of them is not reached.
-    fn reserve(&self, limits: &[FileLimit]) -> bool {
+    fn reserve(&self, limits: &[String], max_files: usize) -> bool {
         let mut file_counts = self.file_counts.lock();
-        let has_space = |limit: &FileLimit| {
-            file_counts.get(&limit.name).copied().unwrap_or_default() < limit.max_files
-        };
+        let has_space = |name: &String| file_counts.get(name).is_none_or(|it| *it < max_files);
         if !limits.iter().any(has_space) {
             return false;
         }
-        for FileLimit { name, .. } in limits {
+        for name in limits {
             let count = file_counts.entry(name.clone()).or_default();
             *count = count.saturating_add(1);
         }
         true
     }
 
-    fn release(&self, limits: &[FileLimit]) {
+    fn release(&self, limits: &[String]) {
         let mut file_counts = self.file_counts.lock();
-        for limit in limits {
-            if let Some(count) = file_counts.get_mut(&limit.name) {
+        for name in limits {
+            if let Some(count) = file_counts.get_mut(name) {
                 *count = count.saturating_sub(1);
             }
         }
     }
 }
 
-#[derive(Debug)]
-struct FileLimit {
-    name: String,
-    max_files: usize,
-}
-
-/// The limits that a file counts towards. A node whose id has a hyphen has one limit for each part of the id.
-fn limits_for(kind: &str, label: &str) -> Vec<FileLimit> {
-    let signers = match label.split_once('-') {
-        Some((_size, signers)) if kind == SPLIT_VIEW => signers,
-        Some(_) | None => {
-            return vec![FileLimit {
-                name: kind.to_owned(),
-                max_files: MAX_PER_KIND,
-            }];
+/// The names of the limits that a file counts towards, and how many files each allows. A node whose id has a hyphen has
+/// one limit for each part of the id.
+fn limits_for(kind: &str, label: &str) -> (Vec<String>, usize) {
+    match label.split_once('-') {
+        Some((_size, signers)) if kind == SPLIT_VIEW => {
+            let names = signers.split('-').map(|node| format!("{kind}-{node}"));
+            (names.collect(), MAX_PER_NODE)
         }
-    };
-    let node_limit = |node| FileLimit {
-        name: format!("{kind}-{node}"),
-        max_files: MAX_PER_NODE,
-    };
-    signers.split('-').map(node_limit).collect()
+        Some(_) | None => (vec![kind.to_owned()], MAX_PER_KIND),
+    }
 }
 
 #[cfg(test)]
 mod tests {
-    use crate::telemetry;
     use crate::telemetry::Metrics;
 
     use super::*;
 
     fn open() -> (tempfile::TempDir, Metrics, Evidence) {
         let folder = tempfile::tempdir().unwrap();
-        let names = telemetry::LabelValues {
-            refusal_codes: &[],
-            standings: &[],
-            queues: &[],
-            export_formats: &[],
-            version: "0.0.0",
-        };
-        let metrics = Metrics::new(names).unwrap();
+        let metrics = Metrics::new().unwrap();
         let counter = metrics.split_view_evidence.clone();
         let evidence = Evidence::new(folder.path().join("evidence"), counter);
         (folder, metrics, evidence)
@@ -158,7 +136,8 @@ mod tests {
         }
         let result = std::fs::read_to_string(evidence.folder.join("mismatch-2-40.txt"));
         assert_eq!(result.unwrap(), "first");
-        assert_eq!(metrics.split_view_evidence.value(), 1);
+        let text = metrics.encode().unwrap();
+        assert!(text.contains("\ntally_split_view_evidence_total 1\n"));
     }
 
     /// A node asks others to cosign invented trees, size after size, and then shows two histories.

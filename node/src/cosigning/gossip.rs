@@ -75,14 +75,9 @@ pub(crate) async fn round(core: &Arc<Core>) -> BTreeMap<u64, DigestMatches> {
                     core.observations().record_peer_answer(core.uptime());
                     record_presence(&core, peer, &peer_gossip);
                     let confirmation_age = core.observations().state_age(core.uptime());
-                    let disk = &core.disk;
                     if confirmation_age.is_none()
-                        && let Some(evidence) = stale_directory::detect(
-                            &disk.cosigner,
-                            &disk.log,
-                            &disk.state,
-                            (peer, &peer_gossip),
-                        )
+                        && let Some(evidence) =
+                            stale_directory::detect(&core.disk, peer, &peer_gossip)
                     {
                         end_this_node(&core, evidence);
                     }

@@ -8,13 +8,13 @@ use std::sync::Arc;
 use parking_lot::Mutex;
 use proto::raft::GossipResponse;
 use replica::ReplicaStatus;
-use replica::rocks::{RocksLog, RocksState};
-use store::{LogDb, TailState};
+use replica::rocks::RocksLog;
+use store::TailState;
 use tlog::{SignedCheckpoint, TreeSize, VerifierKey};
 
 use crate::NodeError;
 use crate::cosigning::checkpoints::Checkpoints;
-use crate::cosigning::cosigner::Cosigner;
+use crate::directory::open::Disk;
 
 /// How many published checkpoints are searched for the signature of a node that starts.
 const MAX_SEARCHED: usize = 10_000;
@@ -92,12 +92,8 @@ pub(crate) enum StaleEvidence {
 ///
 /// No signature proves what a node has stored. Ask only until a leader has confirmed this node's state, so that one
 /// faulty node cannot end a running one.
-pub(crate) fn detect(
-    cosigner: &Cosigner,
-    log: &Arc<LogDb>,
-    state: &RocksState,
-    (peer, answer): (u64, &GossipResponse),
-) -> Option<StaleEvidence> {
+pub(crate) fn detect(disk: &Disk, peer: u64, answer: &GossipResponse) -> Option<StaleEvidence> {
+    let Disk { cosigner, log, .. } = disk;
     let key = cosigner.verifier();
     let last_signed = cosigner.last_signed_size();
     if let Ok(signed) = SignedCheckpoint::parse(&answer.caller_signed)
@@ -111,7 +107,7 @@ pub(crate) fn detect(
         )));
     }
     // A torn log may lack acknowledged entries too, and gets them again before it votes.
-    let own_end = replica::last_stored_index(&RocksLog::new(Arc::clone(log)), state).ok()?;
+    let own_end = replica::last_stored_index(&RocksLog::new(Arc::clone(log)), &*disk.state).ok()?;
     let acknowledged_index = answer.caller_stored;
     (log.tail_state() == TailState::Clean && own_end < acknowledged_index).then(|| {
         StaleEvidence::Unproven(NodeError::Identity {

@@ -19,7 +19,7 @@ use tlog::witness::AddCheckpoint;
 use tlog::{SignatureLine, SignedCheckpoint, TreeSize, VerifierKey};
 use tokio::time::sleep;
 
-use crate::cosigning::{gossip, receipts};
+use crate::cosigning::{gossip, receipts, tree_heads};
 use crate::process::backlog::Backlog;
 use crate::process::node_error::NodeError;
 use crate::{Core, ReadError, config};
@@ -217,14 +217,8 @@ impl WitnessClient {
         // The witness may have signed a larger tree for the previous leader, and signs no smaller one.
         let floor = TreeSize::new(self.old_size.get().saturating_sub(1));
         let floor = floor.max(self.signed_size);
-        match core.disk.checkpoints.witnessable_above(floor) {
-            Ok(Some(witnessable)) => Arc::new(witnessable),
-            Ok(None) => newest,
-            Err(error) => {
-                tracing::warn!(%error, "the published checkpoints cannot be read");
-                newest
-            }
-        }
+        let witnessable = core.disk.checkpoints.witnessable_above(floor);
+        tree_heads::warn_if_unreadable(witnessable).map_or(newest, Arc::new)
     }
 
     async fn request_signature(

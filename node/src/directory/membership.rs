@@ -31,7 +31,6 @@ use crate::process::node_error::NodeError;
 /// The text of the file for a directory that was admitted before the cluster started.
 const FOUNDER: &str = "admitted to its cluster before the first leaf\n";
 
-/// The text for a directory that joined later.
 const JOINED: &str = "admitted to its cluster by an order\n";
 
 /// The text for a directory that is an old copy. The reason follows.
@@ -150,7 +149,7 @@ impl DirectoryMembership {
     }
 
     /// Admits a directory that an order has added to a running cluster.
-    pub(crate) fn join(&self) -> Result<(), store::Error> {
+    pub(crate) fn join(&self) -> Result<(), AdmitError> {
         self.change(|membership| match membership {
             Membership::NotAdmitted => Ok(Membership::Joined),
             Membership::Founder { .. } | Membership::Joined => Ok(membership),
@@ -158,10 +157,10 @@ impl DirectoryMembership {
     }
 
     /// Saves the membership that `decide` gives, and only then takes it.
-    fn change<E: From<store::Error>>(
+    fn change(
         &self,
-        decide: impl FnOnce(Membership) -> Result<Membership, E>,
-    ) -> Result<(), E> {
+        decide: impl FnOnce(Membership) -> Result<Membership, AdmitError>,
+    ) -> Result<(), AdmitError> {
         blocking::in_place(|| {
             let file = self.file.lock();
             let old = *self.membership.lock();

@@ -34,7 +34,6 @@ use crate::process::node_error::NodeError;
 use crate::process::random;
 use crate::submission::RecoveryGate;
 
-/// The open data directory.
 #[derive(Debug)]
 pub(crate) struct Disk {
     pub(crate) directory: DataDir,
@@ -226,7 +225,7 @@ pub(crate) async fn check_with_members(
     }
     let mut unconfirmed_error = None;
     for (peer, answer) in &answers {
-        match stale_directory::detect(&disk.cosigner, &disk.log, &disk.state, (*peer, answer)) {
+        match stale_directory::detect(disk, *peer, answer) {
             Some(StaleEvidence::OwnSignature(reason)) => {
                 return Err(disk.membership.exclude(&reason));
             }

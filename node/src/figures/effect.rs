@@ -282,7 +282,6 @@ fn summaries<T: Tables>(
     Ok(contests.map(|it| summary::of_contest(it)).collect())
 }
 
-/// The results before and after an act.
 fn both_results<B: Tables, A: Tables>(
     visibility: Visibility,
     before: &View<'_, B>,
@@ -421,7 +420,6 @@ fn leaf_to_undo<T: Tables>(
     Ok(time.filter(is_later).map(|time| (newest, time)))
 }
 
-/// The unit whose records an act settles.
 fn settled_unit(leaf: &Leaf) -> Option<&UnitId> {
     if let Leaf::Recanvass(recount) | Leaf::Recount(recount) = leaf {
         (recount.adopt == YesNo::Yes).then_some(&recount.unit)

@@ -24,16 +24,12 @@ pub(crate) enum OpenUnitFilter {
 pub(crate) fn read<T: Tables>(
     view: &View<'_, T>,
     result: Option<&ElectionResult>,
-    (filter, limit): (OpenUnitFilter, usize),
+    listed @ (_, limit): (OpenUnitFilter, usize),
 ) -> Result<v1::Outlook, Fault> {
     let Some(contest) = result.and_then(ElectionResult::only_contest) else {
         return Ok(v1::Outlook::default());
     };
-    Ok(encode(
-        contest,
-        contest.read_outlook(view, limit)?,
-        (filter, limit),
-    ))
+    Ok(encode(contest, contest.read_outlook(view, limit)?, listed))
 }
 
 fn encode(

@@ -23,7 +23,7 @@ pub(crate) fn encode_result(
         unit: unit.id.to_string(),
         name: unit.name.clone(),
         standing: row.standing.as_str().to_owned(),
-        leaf_index: head.map_or(0, |head| head.leaf.get()),
+        leaf_index: head.map_or(0, |head| head.index.get()),
         seq: head.map_or(0, |head| head.seq),
         rivals: u64::try_from(precinct_row.rival_count).unwrap_or(u64::MAX),
         findings: findings.collect(),

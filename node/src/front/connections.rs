@@ -210,7 +210,6 @@ impl Connection {
         self.closing.load(Ordering::Acquire)
     }
 
-    /// Registers the task to wake when the connection is closed.
     pub(crate) fn register_waker(&self, waker: &std::task::Waker) {
         self.waker.register(waker);
     }

@@ -12,7 +12,6 @@ use crate::front::problem::Problem;
 use crate::front::proxy::ConnectionOrigin;
 use crate::front::response::{self, NO_CACHE};
 
-/// The address of a caller outside these networks.
 #[derive(Debug, Clone, Copy)]
 pub(crate) struct OutsideAddress(IpAddr);
 

@@ -12,7 +12,6 @@ use crate::front::claim::media_type;
 use crate::front::problem::Problem;
 pub(crate) use crate::front::problem::{NO_CACHE, TEXT};
 
-/// The answer of a handler.
 pub(crate) type Reply = Result<Response, Problem>;
 
 /// For content that never changes. Caches may keep it for a year, the longest time in use.

@@ -3,7 +3,6 @@
 use super::policy::NoteTransport;
 use super::*;
 use crate::front::source::tests::source;
-use crate::telemetry;
 
 const CHAIR: KeyId = KeyId::from_bytes([1; 4]);
 
@@ -25,14 +24,7 @@ const READ: CallPolicy = CallPolicy {
 };
 
 fn admission_with(limits: Limits) -> Admission {
-    let names = telemetry::LabelValues {
-        refusal_codes: &[],
-        standings: &[],
-        queues: &[],
-        export_formats: &[],
-        version: "0.0.0",
-    };
-    Admission::new(limits, Arc::new(Metrics::new(names).unwrap()))
+    Admission::new(limits, Arc::new(Metrics::new().unwrap()))
 }
 
 fn admission() -> Admission {

@@ -4,9 +4,10 @@ use std::time::Duration;
 
 use headquarters::Queue;
 use headquarters::readiness::CanaryReports;
-use ledger::{Fault, Tables, View};
+use ledger::{Fault, View};
 use proto::v1::activity_server::Activity;
 use proto::v1::{GetActivityRequest, NodeActivity, node_activity};
+use replica::rocks::TablesSnapshot;
 use tonic::{Request, Response};
 
 use super::{Reply, Service};
@@ -23,9 +24,7 @@ const MAX_AGE: Duration = Duration::from_millis(500);
 impl Activity for Service {
     async fn get_activity(&self, request: Request<GetActivityRequest>) -> Reply<NodeActivity> {
         let core = &self.core;
-        let read = core.read_tables(ReadPriority::High, |core, tables| {
-            read_activity(core, tables)
-        });
+        let read = core.read_tables(ReadPriority::High, read_activity);
         let cached = self.activity.get_fresh(MAX_AGE, read).await?;
         let mut activity = NodeActivity::clone(&cached);
         if networks::check(&core.config.desks, request.extensions()).is_err() {
@@ -35,7 +34,7 @@ impl Activity for Service {
     }
 }
 
-fn read_activity<T: Tables>(core: &Core, tables: &T) -> Result<NodeActivity, Fault> {
+fn read_activity(core: &Core, tables: &TablesSnapshot<'_>) -> Result<NodeActivity, Fault> {
     let view = &View::new(tables);
     let progress = Progress::read(view)?;
     let title = view.shared_rules()?.map(|rules| rules.title().to_owned());
@@ -59,7 +58,7 @@ fn read_activity<T: Tables>(core: &Core, tables: &T) -> Result<NodeActivity, Fau
     })
 }
 
-fn desk_activity<T: Tables>(core: &Core, tables: &T) -> Result<node_activity::Desks, Fault> {
+fn desk_activity(core: &Core, tables: &TablesSnapshot<'_>) -> Result<node_activity::Desks, Fault> {
     let waiting_work = work::waiting_work(core, tables)?;
     let queue = |kind| {
         let matching_queue = waiting_work.queues.iter().find(|queue| queue.queue == kind);

@@ -13,7 +13,7 @@ use tlog::SignatureLine;
 use tonic::{Request, Response, Status};
 
 use super::{Reply, Service};
-use crate::cluster::{bundles, recovery};
+use crate::cluster::{bootstrap, bundles, recovery};
 use crate::cosigning::receipts::versions;
 use crate::cosigning::resume_order;
 use crate::front::{CallError, Caller};
@@ -73,7 +73,8 @@ impl Cluster for Service {
         let (bundle, election, result) = verified.await?;
         let result = match result {
             Ok(()) => {
-                self.core.join_cluster()?;
+                let admission = self.core.disk.membership.join();
+                admission.map_err(|error| bootstrap::to_status(&self.core, &error))?;
                 versions::import_checkpoints(&self.core, &bundle, &election).await;
                 tracing::info!("an administrator and the leader have admitted this node");
                 join_response::Result::Joined(Joined {})

@@ -11,6 +11,7 @@ use proto::v1::{
     RecoverRequest, Refusal, RetireRequest, RetireResponse, init_response, recover_request,
 };
 use receipt::{Manifest, ReceiptLevel};
+use replica::rocks::TablesSnapshot;
 use tlog::{Hash, LeafIndex, Limits, SignedNote, TreeSize, sha256};
 use tokio::time::timeout;
 use tonic::{Request, Response, Status};
@@ -82,14 +83,7 @@ impl Service {
 #[tonic::async_trait]
 impl Election for Service {
     async fn get_bundle(&self, _request: Request<GetBundleRequest>) -> Reply<Bundle> {
-        #[expect(
-            clippy::redundant_closure,
-            reason = "the function alone is not general enough over the borrow of the view"
-        )]
-        let lookup = self
-            .core
-            .read_with(ReadPriority::High, |core, view| read_bundle(core, view));
-        let bundle = lookup.await?;
+        let bundle = self.core.read_with(ReadPriority::High, read_bundle).await?;
         if bundle.manifests.is_empty() {
             return Err(CallError::NoElection.into());
         }
@@ -289,7 +283,7 @@ fn pinned_manifest(core: &Core, bundle: &Bundle) -> Result<(SignedNote, Manifest
 
 /// Every manifest version with the files that it names; empty before the first. Each later version has a receipt that
 /// proves that it is active. The receipts of the authority's amendments are among the files.
-fn read_bundle<T: Tables>(core: &Core, view: &View<'_, T>) -> Result<Bundle, Fault> {
+fn read_bundle(core: &Core, view: &View<'_, TablesSnapshot<'_>>) -> Result<Bundle, Fault> {
     let mut bundle = Bundle::default();
     let mut file_hashes: BTreeSet<Hash> = BTreeSet::new();
     for version in view.manifests()? {

@@ -7,7 +7,7 @@ use crate::telemetry::Label as _;
 use futures::future::OptionFuture;
 use ledger::{RuleLevel, View};
 use proto::health::{Cause, SELF_TEST_HEADER, Severity};
-use proto::v1::node_status::{Check, Embargo};
+use proto::v1::node_status::Check;
 use proto::v1::status_server::Status as StatusService;
 use proto::v1::{GetStatusRequest, NodeStatus};
 use tonic::{Request, Response};
@@ -17,7 +17,7 @@ use crate::figures::embargo;
 use crate::operations::readiness::{self, ReadinessCheck};
 use crate::operations::self_test::{self, SelfTestResult};
 use crate::orders::manifest_members::ManifestMembers;
-use crate::orders::members::cluster_status;
+use crate::orders::members::with_cluster_status;
 use crate::orders::rule_level::{self, NextLevel};
 use crate::process::installation::SavedBuilds;
 use crate::{Core, ReadPriority};
@@ -35,21 +35,23 @@ impl StatusService for Service {
             let view = &View::new(tables);
             let size = view.tree_size()?;
             let active = core.manifests.at_size(view, size)?;
-            Ok(TreeStatus {
+            let leaf_digest = view.leaf_digest(size)?;
+            let tree = NodeStatus {
                 applied_index: tables.applied_index()?.unwrap_or_default(),
-                size: size.get(),
-                root: view.root()?.as_bytes().to_vec(),
-                leaf_digest: view.leaf_digest(size)?.map(|it| it.as_bytes().to_vec()),
-                side_digest: view.side_digest()?.as_bytes().to_vec(),
-                rule_level: view.rule_level()?,
+                tree_size: size.get(),
+                root: view.root()?.as_bytes().to_vec().into(),
+                leaf_digest: leaf_digest.map_or_default(|it| it.as_bytes().to_vec().into()),
+                side_digest: view.side_digest()?.as_bytes().to_vec().into(),
+                rule_level: view.rule_level()?.get(),
                 rehearsal: active.is_some_and(|active| active.is_rehearsal()),
-                members: ManifestMembers::read(view)?,
                 embargo: embargo::status(view, core.clock.seconds())?,
-            })
+                ..NodeStatus::default()
+            };
+            Ok((tree, ManifestMembers::read(view)?))
         });
-        let tree = tree.await?;
+        let (tree, members) = tree.await?;
         let checks = readiness::current_checks(core).await;
-        let mut status = encode_status(core, tree, &checks);
+        let mut status = encode_status(core, tree, members.as_ref(), &checks);
         if let Some(test_result) = test_result {
             add_self_test(&mut status, test_result);
         }
@@ -81,22 +83,14 @@ fn encode_check(name: &str, cause: Cause, severity: Severity, why: &str, node: &
     }
 }
 
-/// The state at one moment. Digests of two nodes can be compared only at the same position, so they are read together.
-struct TreeStatus {
-    applied_index: u64,
-    size: u64,
-    root: Vec<u8>,
-    leaf_digest: Option<Vec<u8>>,
-    side_digest: Vec<u8>,
-    rule_level: RuleLevel,
-    rehearsal: bool,
-    members: Option<ManifestMembers>,
-    embargo: Option<Embargo>,
-}
-
-fn encode_status(core: &Core, tree: TreeStatus, checks: &[ReadinessCheck]) -> NodeStatus {
+/// Completes `tree`, which has the fields that are read from the state.
+fn encode_status(
+    core: &Core,
+    tree: NodeStatus,
+    members: Option<&ManifestMembers>,
+    checks: &[ReadinessCheck],
+) -> NodeStatus {
     let whoami = &core.whoami;
-    let members = tree.members.as_ref();
     let checkpoint_size = core.disk.checkpoints.newest_size().get();
     let stop = core.disk.cosigner.stop_reason();
     let stop = stop.as_ref();
@@ -111,17 +105,11 @@ fn encode_status(core: &Core, tree: TreeStatus, checks: &[ReadinessCheck]) -> No
         election: whoami.election.clone(),
         genesis: whoami.genesis.as_bytes().to_vec().into(),
         origin: whoami.origin.to_string(),
-        rehearsal: tree.rehearsal,
         node: whoami.id.clone(),
-        applied_index: tree.applied_index,
         // The end of the log is exclusive.
         flushed_index: core.disk.log.flushed_end().saturating_sub(1),
-        tree_size: tree.size,
-        root: tree.root.into(),
-        leaf_digest: tree.leaf_digest.unwrap_or_default().into(),
-        side_digest: tree.side_digest.into(),
         checkpoint_size,
-        receipts_pending: tree.size.saturating_sub(checkpoint_size),
+        receipts_pending: tree.tree_size.saturating_sub(checkpoint_size),
         cosigning_stop_kind: stop.map_or("", |stop| stop.kind.as_str()).to_owned(),
         cosigning_advice: stop.map_or("", |stop| stop.kind.advice()).to_owned(),
         cosigning_stopped: stop.map_or_else(String::new, |stop| stop.reason.clone()),
@@ -138,18 +126,16 @@ fn encode_status(core: &Core, tree: TreeStatus, checks: &[ReadinessCheck]) -> No
         has_leader: Some(core.has_leader()),
         warnings: checks.iter().filter_map(ReadinessCheck::warning).collect(),
         time: Some(core.clock.seconds().get()),
-        free_bytes: core.disk.directory.space().ok().map(|it| it.free_bytes),
+        free_bytes: core.disk.directory.free_bytes().ok(),
         certificate_expires: readiness::first_certificate_expiry(core),
         allowed_builds: core.disk.allowed_builds.names(),
         installed_build: installed_build().unwrap_or_default(),
-        rule_level: tree.rule_level.get(),
         known_rule_level: RuleLevel::NEWEST.get(),
-        way_back_seconds: match rule_level::next_level(core, tree.rule_level) {
+        way_back_seconds: match rule_level::next_level(core, RuleLevel::new(tree.rule_level)) {
             NextLevel::RaisedAfter(_, remaining) => Some(remaining.as_secs()),
             NextLevel::Unsupported | NextLevel::SeveralBuildsAllowed => None,
         },
-        embargo: tree.embargo,
-        ..cluster_status(core, members)
+        ..with_cluster_status(core, members, tree)
     }
 }
 

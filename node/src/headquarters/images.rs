@@ -20,16 +20,6 @@ use crate::{Core, ReadError};
 
 const CHECK_INTERVAL: Duration = Duration::from_secs(5);
 
-#[derive(Debug, Clone, Copy, PartialEq, Eq)]
-pub(crate) enum UploadState {
-    /// The number of bytes that have arrived. The next part starts there.
-    Partial(u64),
-    /// A majority of the nodes has it.
-    Stored,
-    /// The bytes differ from the announced hash. They were deleted.
-    HashMismatch,
-}
-
 #[derive(Debug, thiserror::Error)]
 pub(crate) enum ImageError {
     #[error("no request names this image; send the request first")]
@@ -52,17 +42,17 @@ pub(crate) enum ImageError {
     Read(#[from] ReadError),
 }
 
-/// Stores the next part of an image that was announced.
+/// Stores the next part of an image that was announced. It is complete once a majority of the nodes has it.
 pub(crate) async fn append_part(
     core: &Arc<Core>,
     hash: Hash,
     offset: u64,
     part: Bytes,
-) -> Result<UploadState, ImageError> {
+) -> Result<TransferState, ImageError> {
     let announced_image = announcement(core, hash).await?;
     let announced_image = announced_image.ok_or(ImageError::Unknown)?;
     if announced_image.stored {
-        return Ok(UploadState::Stored);
+        return Ok(TransferState::Complete);
     }
     if offset == 0 && !part.is_empty() && !is_picture(&part) {
         return Err(ImageError::NotAPicture);
@@ -71,14 +61,11 @@ pub(crate) async fn append_part(
     let append = move |images: &HashedFiles| {
         images.append(hash.as_bytes(), announced_image.bytes, offset, &part)
     };
-    match run_disk_io(core, append).await? {
-        TransferState::Partial(received) => Ok(UploadState::Partial(received)),
-        TransferState::HashMismatch => Ok(UploadState::HashMismatch),
-        TransferState::Complete => {
-            replicate(core, hash).await?;
-            Ok(UploadState::Stored)
-        }
+    let state = run_disk_io(core, append).await?;
+    if state == TransferState::Complete {
+        replicate(core, hash).await?;
     }
+    Ok(state)
 }
 
 /// What the log has announced about an image.

@@ -96,7 +96,7 @@ pub(crate) struct WaitingWork {
 }
 
 /// Reads the waiting work. Units under review in the ledger count as waiting, unless a reviewer is working on them.
-pub(crate) fn waiting_work<T: Tables>(core: &Core, tables: &T) -> Result<WaitingWork, Fault> {
+pub(crate) fn waiting_work(core: &Core, tables: &TablesSnapshot<'_>) -> Result<WaitingWork, Fault> {
     let hq = Headquarters::new(tables, core.now().get());
     let mut queues = hq.queues()?;
     let review = queues.iter_mut().find(|queue| queue.queue == Queue::Review);

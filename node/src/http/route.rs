@@ -132,7 +132,6 @@ impl Route {
         self.query("contest", Schema::Text, description)
     }
 
-    /// Makes the parameter that was added last a required one.
     pub(super) fn require_last_param(mut self) -> Self {
         if let Some(last) = self.query.last_mut() {
             last.is_required = true;

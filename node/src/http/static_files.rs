@@ -16,7 +16,6 @@ use crate::Core;
 use crate::front::networks;
 use crate::front::response::{IMMUTABLE, SHARED_CACHE, accepts_encoding, build, with_etag};
 
-/// The page that is shown if the pages were not built.
 const NOT_BUILT_PAGE: &str = "<!doctype html>\n<html lang=\"en\">\n<meta charset=\"utf-8\">\n<title>Tally</title>\n\
     <p>This node works, and its pages were not built. Run <code>./ops/pages</code> in the checkout, \
     then build the node again.</p>\n</html>\n";

@@ -96,6 +96,7 @@ fn key_error(file: &Path, reason: &(impl ToString + ?Sized)) -> NodeError {
 #[cfg(test)]
 mod tests {
     use files::keyfile::{SaltAndIv, SecretKey};
+    use files::whole::{Access, write_new};
     use tlog::KeyName;
 
     use super::*;
@@ -116,10 +117,10 @@ mod tests {
         };
         for (file, key) in [("log.key", &log), ("cosigner.key", &cosigner)] {
             let text = key.to_sealed(&passphrase, &salt_and_iv).unwrap();
-            keyfile::write_new(&folder.path().join(file), &text).unwrap();
+            write_new(&folder.path().join(file), text.as_bytes(), Access::Owner).unwrap();
         }
         for (file, line) in [("right", "correct horse\n"), ("wrong", "battery staple\n")] {
-            keyfile::write_new(&folder.path().join(file), line).unwrap();
+            write_new(&folder.path().join(file), line.as_bytes(), Access::Owner).unwrap();
         }
         let example =
             std::fs::read_to_string(concat!(env!("CARGO_MANIFEST_DIR"), "/node.example.toml"))

@@ -35,7 +35,6 @@ pub(crate) struct TlsIdentity(Arc<RwLock<ActiveCertificate>>);
 #[derive(Debug, Clone)]
 pub(crate) struct ActiveCertificate {
     pub(crate) config: Arc<ServerConfig>,
-    /// The host names and addresses in the certificate.
     pub(crate) hosts: Arc<[String]>,
 }
 
@@ -141,7 +140,6 @@ fn peer_server(
     Ok(server)
 }
 
-/// The node that a certificate names, if there is one.
 pub(crate) fn peer_name(certificate: &CertificateDer<'_>) -> Option<PeerName> {
     let (_, parsed) = X509Certificate::from_der(certificate).ok()?;
     let names = parsed.subject_alternative_name().ok()??;

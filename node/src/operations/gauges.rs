@@ -89,9 +89,7 @@ async fn measure_chairs(core: &Arc<Core>) {
 
 /// Measures how long calls, photographs and reviews have waited for headquarters.
 async fn measure_queues(core: &Arc<Core>) {
-    let lookup = core.read_tables(ReadPriority::Immediate, |core, tables| {
-        work::waiting_work(core, tables)
-    });
+    let lookup = core.read_tables(ReadPriority::Immediate, work::waiting_work);
     let Ok(waiting_work) = lookup.await else {
         return;
     };
@@ -158,8 +156,7 @@ pub(crate) fn update_admission_load(core: &Core) {
 
 /// Free bytes on the disk. If they cannot be read, the disk counts as full, because the next write might fail.
 fn free_bytes(core: &Core) -> u64 {
-    let space = core.disk.directory.space();
-    space.map_or(0, |space| space.free_bytes)
+    core.disk.directory.free_bytes().unwrap_or(0)
 }
 
 fn measure_consensus(core: &Core, status: &ReplicaStatus) {

@@ -23,7 +23,6 @@ pub(crate) const PRESENCE_WINDOW: Duration = Duration::from_secs(2);
 pub(crate) struct Observations {
     /// The peers' clocks. A peer that sends its time also counts as present.
     pub(crate) clocks: PeerClocks,
-    /// When another node last called this one.
     last_call: Option<Duration>,
     /// Since when other nodes answer this one although none of them calls it.
     uncalled_since: Option<Duration>,

@@ -26,7 +26,6 @@ pub(crate) struct AllowedBuilds {
     was_ready: AtomicBool,
 }
 
-/// A freeze with the bytes that its administrator signed.
 #[derive(Debug, Clone)]
 pub(crate) struct SignedBuildFreeze {
     pub(crate) freeze: BuildFreeze,

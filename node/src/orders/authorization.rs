@@ -175,7 +175,6 @@ pub(crate) fn verify_join(
     })
 }
 
-/// Reads an order of this election that has not expired.
 fn parse_unexpired(core: &Core, bytes: &[u8]) -> Result<(Order, SignedNote), OrderRefusal> {
     let (order, note) = parse_order(core, bytes)?;
     check_expiry(order.expires_at, core.clock.seconds())?;

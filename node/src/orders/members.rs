@@ -4,7 +4,7 @@
 use proto::v1::NodeStatus;
 use proto::v1::node_status::Member;
 use receipt::OrderVerb;
-use replica::{FormerVoter, PeerNode, ReplicaStatus, Role};
+use replica::{PeerNode, ReplicaStatus, Role};
 
 use super::OrderRefusal;
 use super::manifest_members::ManifestMembers;
@@ -37,10 +37,7 @@ pub(crate) async fn change(
         }
         OrderVerb::Voters(voters) => {
             manifest.check_voters(voters, &status)?;
-            let voters = voters.clone();
-            replica
-                .change_voters(expected, voters, FormerVoter::Remove)
-                .await
+            replica.change_voters(expected, voters.clone()).await
         }
         OrderVerb::Leave(ordinal) => {
             manifest.check_leave(*ordinal, &status)?;
@@ -96,6 +93,14 @@ fn describe_members(status: &NodeStatus) -> String {
 
 /// The members and their progress, according to consensus. `manifest` adds the manifest's entries.
 pub(crate) fn cluster_status(core: &Core, manifest: Option<&ManifestMembers>) -> NodeStatus {
+    with_cluster_status(core, manifest, NodeStatus::default())
+}
+
+pub(crate) fn with_cluster_status(
+    core: &Core,
+    manifest: Option<&ManifestMembers>,
+    rest: NodeStatus,
+) -> NodeStatus {
     let status = core.replica.status();
     NodeStatus {
         ordinal: status.ordinal,
@@ -108,7 +113,7 @@ pub(crate) fn cluster_status(core: &Core, manifest: Option<&ManifestMembers>) ->
         membership_index: status.membership_index.unwrap_or_default(),
         joint: status.is_joint_membership,
         moves_voters: true,
-        ..NodeStatus::default()
+        ..rest
     }
 }
 

@@ -15,7 +15,6 @@ use std::path::{Path, PathBuf};
 /// The folder of kept builds, relative to the folder that contains `bin`.
 const BUILDS: &str = "lib/tally/builds";
 
-/// The link to the installed build's folder.
 const INSTALLED: &str = "installed";
 
 /// The program's name, also in the folder of its build.

@@ -23,7 +23,6 @@ pub(crate) struct TraceFile {
     start_number: u64,
 }
 
-/// The part of a line that identifies a start.
 const START_EVENT: &str = r#""event":"started""#;
 
 impl TraceFile {

@@ -5,6 +5,7 @@ use std::sync::Arc;
 use std::time::Duration;
 
 use files::printable;
+use futures::future::{BoxFuture, FutureExt as _, join};
 use sd_notify::NotifyState;
 
 use crate::Core;
@@ -46,18 +47,19 @@ pub fn notify_exec(text: &str) {
 }
 
 /// Sends reports for as long as it is polled.
-pub async fn keep_notifying(node: &RunningNode) {
-    tokio::join!(report_status(node), feed_watchdog(node));
+pub fn keep_notifying(node: &RunningNode) -> BoxFuture<'_, ()> {
+    let core = &node.core;
+    Box::pin(join(report_status(core), feed_watchdog(core)).map(drop))
 }
 
-async fn report_status(node: &RunningNode) {
+async fn report_status(core: &Arc<Core>) {
     if std::env::var_os("NOTIFY_SOCKET").is_none() {
         // Nothing reads the line, and each update costs the node some work.
         return std::future::pending().await;
     }
     let mut last_line = String::new();
     loop {
-        let line = node.summary().await;
+        let line = summary(core).await;
         if line != last_line {
             notify_status(&line);
             last_line = line;
@@ -68,13 +70,13 @@ async fn report_status(node: &RunningNode) {
 
 /// Sends a message to the watchdog only after the node's own parts have answered. If one of them hangs, the messages
 /// stop, and the service manager restarts the node.
-async fn feed_watchdog(node: &RunningNode) {
+async fn feed_watchdog(core: &Arc<Core>) {
     let Some(period) = sd_notify::watchdog_enabled() else {
         return;
     };
     let pause = period / PINGS_PER_PERIOD;
     loop {
-        let mut answer = node.ping();
+        let mut answer = Box::pin(core.ping());
         let result = if let Ok(result) = tokio::time::timeout(pause, &mut answer).await {
             result
         } else {
@@ -99,7 +101,7 @@ fn notify(states: &[NotifyState<'_>]) {
 }
 
 /// The node's role, its cluster's members, how many precincts have reported, and any problems.
-pub(super) async fn summary(core: &Arc<Core>) -> String {
+async fn summary(core: &Arc<Core>) -> String {
     let status = core.replica.status();
     let members = status.members.nodes.values();
     let checks = readiness::checks(core);

@@ -68,8 +68,9 @@ pub(super) async fn screen_and_record(
         None if authentic => refuse_listed_person(tables, &command),
         refused => Ok(refused),
     });
-    if let Some(refused) = refused.map_err(RecordError::stopped)? {
-        return Ok(refused);
+    if let Some(refusal) = refused.map_err(RecordError::stopped)? {
+        let head = None;
+        return Ok(Outcome::Refused { refusal, head });
     }
     let command = &command;
     let local = || {
@@ -105,16 +106,13 @@ pub(super) async fn screen_and_record(
 
 /// Refuses a note that was signed with a card that is out of use. The ledger lists a key until two registrars revoke
 /// it, but anyone who finds a card can derive its key from the printed code.
-fn refuse_lost_card<T: Tables>(tables: &T, command: &Command) -> Result<Option<Outcome>, Fault> {
+fn refuse_lost_card<T: Tables>(tables: &T, command: &Command) -> Result<Option<Refusal>, Fault> {
     let Ok(note) = SignedNote::parse(command.note_bytes()) else {
         return Ok(None);
     };
     // Reading the staff does not depend on the time.
     let hq = Headquarters::new(tables, 0);
-    Ok(hq.refuses_signer(&note)?.then_some(Outcome::Refused {
-        refusal: Refusal::RevokedKey,
-        head: None,
-    }))
+    Ok(hq.refuses_signer(&note)?.then_some(Refusal::RevokedKey))
 }
 
 /// Refuses an act whose reason names a person on headquarters' private lists, which the ledger does not have, and
@@ -123,7 +121,7 @@ fn refuse_lost_card<T: Tables>(tables: &T, command: &Command) -> Result<Option<O
 fn refuse_listed_person<T: Tables>(
     tables: &T,
     command: &Command,
-) -> Result<Option<Outcome>, Fault> {
+) -> Result<Option<Refusal>, Fault> {
     let Ok((leaf, _)) = Leaf::parse_entry(command.note_bytes()) else {
         return Ok(None);
     };
@@ -131,10 +129,7 @@ fn refuse_listed_person<T: Tables>(
         return Ok(None);
     }
     let (outcome, _changes) = ledger::apply(tables, command)?;
-    Ok(outcome.leaf().map(|_| Outcome::Refused {
-        refusal: Refusal::PrivateData,
-        head: None,
-    }))
+    Ok(outcome.leaf().map(|_| Refusal::PrivateData))
 }
 
 /// Brings the test entry into the log, in the same way as an authentic note.
@@ -252,11 +247,7 @@ async fn recheck_and_propose(
     }
 }
 
-#[expect(
-    clippy::needless_pass_by_value,
-    reason = "it takes the place of the error that it reports"
-)]
-fn to_fatal(error: RecordError) -> replica::Error {
+fn to_fatal(error: impl std::fmt::Display) -> replica::Error {
     replica::Error::Fatal {
         what: error.to_string(),
     }

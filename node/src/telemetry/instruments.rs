@@ -67,10 +67,6 @@ impl Counter {
     pub(crate) fn add(&self, count: u64) {
         self.0.inc_by(count);
     }
-
-    pub fn value(&self) -> u64 {
-        self.0.get()
-    }
 }
 
 impl Gauge {

@@ -1,9 +1,11 @@
 //! All metrics of a node, in one struct. `metrics.txt`, next to this crate's manifest, lists their names: dashboards
 //! and alert rules are checked against it, and renaming one is a breaking change.
 
+use caucus::{Refusal, Standing};
+use headquarters::Queue;
 use prometheus::process_collector::ProcessCollector;
-use prometheus::proto::{LabelPair, MetricFamily};
 use prometheus::{Opts, Registry, TextEncoder};
+use results::{Download, Format};
 
 use crate::telemetry::instruments::{
     Builder, Counter, CounterByEnum, CounterByName, DurationGauge, DurationGaugeByName, Gauge,
@@ -20,20 +22,10 @@ use crate::telemetry::output;
 #[error("metrics registry: {0}")]
 pub struct MetricsError(#[from] prometheus::Error);
 
-/// Names that become label values, known when a node starts.
-#[derive(Debug, Clone, Copy)]
-pub struct LabelValues<'a> {
-    pub refusal_codes: &'a [&'a str],
-    pub standings: &'a [&'a str],
-    pub queues: &'a [&'a str],
-    pub export_formats: &'a [&'a str],
-    pub version: &'a str,
-}
-
 /// Declares the metrics and how they are made, from one table: a field, its kind, the name and the labels of its
 /// series, and its meaning.
 macro_rules! metrics {
-    (|$names:ident| $($field:ident: $kind:ty = $make:ident $(::<$label:ty>)? ($name:literal $(, $series:expr)*), $help:literal;)+) => {
+    ($($field:ident: $kind:ty = $make:ident $(::<$label:ty>)? ($name:literal $(, $series:expr)*), $help:literal;)+) => {
         /// The metrics of one node. Cheap to share behind an `Arc`; every field is safe to use from any thread.
         #[derive(Debug)]
         pub struct Metrics {
@@ -43,7 +35,7 @@ macro_rules! metrics {
 
         impl Metrics {
             /// Builds and registers every metric; every series of a closed set exists at zero from here on.
-            pub fn new($names: LabelValues<'_>) -> Result<Self, MetricsError> {
+            pub fn new() -> Result<Self, MetricsError> {
                 let registry = Registry::new();
                 registry.register(Box::new(ProcessCollector::for_self()))?;
                 let builder = |name: &str, help: &str| Builder { registry: &registry, options: Opts::new(name, help) };
@@ -51,17 +43,17 @@ macro_rules! metrics {
                     $($field: builder($name, $help).$make $(::<$label>)? ($($series),*)?,)+
                     registry,
                 };
-                metrics.build_info.set($names.version, 1);
+                metrics.build_info.set(files::VERSION, 1);
                 Ok(metrics)
             }
         }
     };
 }
 
-metrics! { |names|
+metrics! {
     submissions: CounterByEnum<SubmissionOutcome> = counter_by("tally_submissions_total", "outcome"),
         "Calls to submit a note, by what became of them.";
-    refusals: CounterByName = named_counter("tally_refusals_total", "code", names.refusal_codes),
+    refusals: CounterByName = named_counter("tally_refusals_total", "code", &Refusal::ALL_CODES),
         "Notes refused, by the code of the refusal.";
     admission_rejected: CounterByName =
         named_counter_by::<RejectReason>("tally_admission_rejected_total", ["lane", "reason"], &Lane::names()),
@@ -142,13 +134,13 @@ metrics! { |names|
         "How long the last probe to a peer and its answer took, with 9 kB each; NaN if it failed.";
     peer_clock_skew: GaugeByName = empty_gauge("tally_peer_clock_skew_seconds", &["peer"]),
         "How far a peer's clock leads this node's.";
-    units: GaugeByName = named_gauge("tally_units", "standing", names.standings),
+    units: GaugeByName = named_gauge("tally_units", "standing", &Standing::ALL.map(Standing::as_str)),
         "Precincts by standing, without the canary's unit.";
     reports_stalled: Gauge = gauge("tally_reports_stalled_seconds"),
         "For how long no further precinct has reported although many are due; 0 outside the election's hours.";
-    queue_waiting: GaugeByName = named_gauge("tally_queue_waiting", "queue", names.queues),
+    queue_waiting: GaugeByName = named_gauge("tally_queue_waiting", "queue", &Queue::ALL.map(Queue::name)),
         "Items at headquarters that wait for a person.";
-    queue_oldest: GaugeByName = named_gauge("tally_queue_oldest_seconds", "queue", names.queues),
+    queue_oldest: GaugeByName = named_gauge("tally_queue_oldest_seconds", "queue", &Queue::ALL.map(Queue::name)),
         "How long the oldest item has waited; for reviews, how long units have been under review with nobody working on any.";
     chairs: GaugeByName = empty_gauge("tally_chairs", &["county", "name"]),
         "Chairs of a county; only in the 14 days before the caucuses begin.";
@@ -164,7 +156,7 @@ metrics! { |names|
         "Sign-ins at headquarters through this node, refused ones, admissions, and cards that were unlocked or taken out of use.";
     images_refused: CounterByEnum<ImageRefusal> = counter_by("tally_images_refused_total", "reason"),
         "Photographs that this node's disk did not take: `no_room` below the mark that keeps room for reports, `disk` when writing failed.";
-    exports_failed: CounterByName = named_counter("tally_exports_failed_total", "format", names.export_formats),
+    exports_failed: CounterByName = named_counter("tally_exports_failed_total", "format", &export_formats()),
         "Files of results that failed their check and are not offered, by format.";
     store_free: Gauge = gauge("tally_store_free_bytes"),
         "Bytes free on the file system of the data directory.";
@@ -178,7 +170,7 @@ metrics! { |names|
         "Lines of the node's output that were dropped, because its reader did not keep up.";
     api_connections: Gauge = gauge("tally_api_connections"),
         "Connections open on the API's port.";
-    build_info: GaugeByName = named_gauge("tally_build_info", "version", &[names.version]),
+    build_info: GaugeByName = named_gauge("tally_build_info", "version", &[files::VERSION]),
         "Constant 1 with the program's version.";
     election_info: GaugeByName = empty_gauge("tally_election_info", &["election", "kind"]),
         "Constant 1 with the election and whether it is live or a rehearsal.";
@@ -190,27 +182,19 @@ impl Metrics {
         self.output_lines_dropped.add(output::take_dropped_count());
         Ok(TextEncoder::new().encode_to_string(&self.registry.gather())?)
     }
-
-    /// Each metric as `name kind label,label`, sorted: the lines of `metrics.txt`.
-    pub fn catalogue(&self) -> Vec<String> {
-        let mut lines: Vec<String> = self.registry.gather().iter().map(catalogue_line).collect();
-        lines.sort();
-        lines
-    }
 }
 
-fn catalogue_line(family: &MetricFamily) -> String {
-    let kind = format!("{:?}", family.get_field_type()).to_lowercase();
-    let first_series = family.get_metric().iter().take(1);
-    let labels = first_series.flat_map(|series| series.get_label().iter().map(LabelPair::name));
-    let labels: Vec<&str> = labels.collect();
-    let line = format!("{} {kind} {}", family.name(), labels.join(","));
-    line.trim_end().to_owned()
+fn export_formats() -> Vec<&'static str> {
+    let mut formats = Format::ALL.map(Format::as_str).to_vec();
+    formats.push(Download::Press.as_str());
+    formats
 }
 
 #[cfg(test)]
 mod tests {
     use std::path::Path;
+
+    use prometheus::proto::{LabelPair, MetricFamily};
 
     use super::*;
 
@@ -252,14 +236,7 @@ The canary (port 7310) and the backups (port 7320) have their own:
 ";
 
     fn metrics() -> Metrics {
-        let metrics = Metrics::new(LabelValues {
-            refusal_codes: &["malformed", "stale"],
-            standings: &["held"],
-            queues: &["calls"],
-            export_formats: &["csv"],
-            version: "0.0.0",
-        })
-        .unwrap();
+        let metrics = Metrics::new().unwrap();
         metrics.election_info.set_pair("desk", "rehearsal", 1);
         for gauge in [
             &metrics.raft_replication_lag,
@@ -279,6 +256,23 @@ The canary (port 7310) and the backups (port 7320) have their own:
         metrics
     }
 
+    /// Each metric as `name kind label,label`, sorted: the lines of `metrics.txt`.
+    fn catalogue() -> Vec<String> {
+        let families = metrics().registry.gather();
+        let mut lines: Vec<String> = families.iter().map(catalogue_line).collect();
+        lines.sort();
+        lines
+    }
+
+    fn catalogue_line(family: &MetricFamily) -> String {
+        let kind = format!("{:?}", family.get_field_type()).to_lowercase();
+        let first_series = family.get_metric().iter().take(1);
+        let labels = first_series.flat_map(|series| series.get_label().iter().map(LabelPair::name));
+        let labels: Vec<&str> = labels.collect();
+        let line = format!("{} {kind} {}", family.name(), labels.join(","));
+        line.trim_end().to_owned()
+    }
+
     /// With `UPDATE_GEN=1` a file is written instead of compared.
     fn assert_file_matches(path: &str, expected: &str) {
         let path = Path::new(env!("CARGO_MANIFEST_DIR")).join(path);
@@ -294,7 +288,7 @@ The canary (port 7310) and the backups (port 7320) have their own:
 
     #[test]
     fn the_names_are_those_that_rules_and_dashboards_rely_on() {
-        assert_file_matches("metrics.txt", &(metrics().catalogue().join("\n") + "\n"));
+        assert_file_matches("metrics.txt", &(catalogue().join("\n") + "\n"));
     }
 
     #[test]
@@ -328,7 +322,7 @@ The canary (port 7310) and the backups (port 7320) have their own:
 
     #[test]
     fn every_metric_of_ours_has_the_prefix_and_every_counter_its_suffix() {
-        for line in metrics().catalogue() {
+        for line in catalogue() {
             let mut words = line.split(' ');
             let name = words.next().unwrap();
             let kind = words.next().unwrap();

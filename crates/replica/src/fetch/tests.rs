@@ -26,8 +26,9 @@ fn log_id_at(term: u64, index: u64) -> LogId {
 async fn purged_log(disk: &SimDisk) -> SimLog {
     let log = disk.open_log();
     let record = |index| Record {
-        position: Position { index, term: 1 },
-        bytes: wire::entry_to_bytes(Entry {
+        index,
+        term: 1,
+        payload: wire::entry_to_bytes(Entry {
             log_id: log_id_at(1, index),
             payload: Payload::Normal(CommandBytes(vec![1].into())),
         }),

@@ -10,7 +10,6 @@ use std::sync::Arc;
 
 use parking_lot::Mutex;
 use tonic::metadata::MetadataMap;
-use tonic::service::Interceptor;
 use tonic::transport::server::{TcpConnectInfo, TlsConnectInfo};
 use tonic::{Extensions, Request, Response, Status};
 use x509_parser::extensions::GeneralName;
@@ -94,13 +93,6 @@ impl PeerGuard {
         let incarnation = incarnations::to_metadata(self.incarnations.own());
         response.metadata_mut().insert(INCARNATION, incarnation);
         response
-    }
-}
-
-impl Interceptor for PeerGuard {
-    fn call(&mut self, request: Request<()>) -> Result<Request<()>, Status> {
-        self.check(&request)?;
-        Ok(request)
     }
 }
 

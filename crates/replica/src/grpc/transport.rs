@@ -71,17 +71,6 @@ pub struct TransportConfig {
     pub tls: PeerTls,
 }
 
-impl TransportConfig {
-    pub fn new(genesis: String, from: u64, incarnation: String, tls: PeerTls) -> Self {
-        Self {
-            genesis,
-            own_ordinal: from,
-            incarnation,
-            tls,
-        }
-    }
-}
-
 /// The metadata of every call: the election, the caller, the receiver, and the data directories of
 /// both.
 #[derive(Clone, Debug)]
@@ -109,7 +98,7 @@ impl Interceptor for Headers {
 }
 
 /// Makes and keeps the channels to the other nodes.
-#[derive(derive_more::Debug)]
+#[derive(Clone, derive_more::Debug)]
 #[debug("GrpcTransport({:?})", self.0.config)]
 pub struct GrpcTransport(Arc<Channels>);
 
@@ -180,7 +169,22 @@ impl GrpcTransport {
         node: &PeerNode,
         answer: Result<tonic::Response<T>, Status>,
     ) -> Result<T, Status> {
-        self.0.check_answer(ordinal, node, answer)
+        let metadata = match &answer {
+            Ok(response) => response.metadata(),
+            Err(status) => status.metadata(),
+        };
+        let expected = node.incarnation.as_str();
+        match (incarnations::from_metadata(metadata), &answer) {
+            (Some(incarnation), _) if incarnation != expected => {
+                self.0.mismatches.log_once(ordinal, expected, incarnation);
+                let message = incarnations::mismatch_message(ordinal, expected, incarnation);
+                Err(Status::permission_denied(message))
+            }
+            (None, Ok(_)) => Err(Status::permission_denied(format!(
+                "the answer of node {ordinal} does not name its data directory"
+            ))),
+            (Some(_), _) | (None, Err(_)) => answer.map(tonic::Response::into_inner),
+        }
     }
 }
 
@@ -244,31 +248,6 @@ impl Channels {
             .initial_connection_window_size(window.saturating_mul(2)))
     }
 
-    /// Checks that an answer comes from the data directory that `node` names.
-    fn check_answer<T>(
-        &self,
-        ordinal: u64,
-        node: &PeerNode,
-        answer: Result<tonic::Response<T>, Status>,
-    ) -> Result<T, Status> {
-        let metadata = match &answer {
-            Ok(response) => response.metadata(),
-            Err(status) => status.metadata(),
-        };
-        let expected = node.incarnation.as_str();
-        match (incarnations::from_metadata(metadata), &answer) {
-            (Some(incarnation), _) if incarnation != expected => {
-                self.mismatches.log_once(ordinal, expected, incarnation);
-                let message = incarnations::mismatch_message(ordinal, expected, incarnation);
-                Err(Status::permission_denied(message))
-            }
-            (None, Ok(_)) => Err(Status::permission_denied(format!(
-                "the answer of node {ordinal} does not name its data directory"
-            ))),
-            (Some(_), _) | (None, Err(_)) => answer.map(tonic::Response::into_inner),
-        }
-    }
-
     fn headers(&self, to: u64, node: &PeerNode) -> Headers {
         let own_incarnation = incarnations::to_metadata(&self.config.incarnation);
         Headers([
@@ -286,7 +265,7 @@ impl Transport for GrpcTransport {
 
     fn peer(&self, ordinal: u64, node: &PeerNode, lane: Lane) -> GrpcPeer {
         GrpcPeer {
-            channels: Arc::clone(&self.0),
+            transport: self.clone(),
             ordinal,
             node: node.clone(),
             lane,
@@ -300,7 +279,7 @@ impl Transport for GrpcTransport {
 #[derive(Clone, derive_more::Debug)]
 #[debug("GrpcPeer({ordinal}, {node:?}, {lane:?})")]
 pub struct GrpcPeer {
-    channels: Arc<Channels>,
+    transport: GrpcTransport,
     ordinal: u64,
     node: PeerNode,
     lane: Lane,
@@ -308,10 +287,15 @@ pub struct GrpcPeer {
 }
 
 impl GrpcPeer {
+    /// An invalid address is detected only here, when it is used.
+    fn channel(&self) -> Result<Channel, PeerFailure> {
+        let channels = &self.transport.0;
+        let channel = channels.channel(self.ordinal, &self.node, self.lane);
+        channel.map_err(PeerFailure::Unreachable)
+    }
+
     fn client(&self) -> Result<RaftClient<Channel>, PeerFailure> {
-        // An invalid address is detected only here, when it is used.
-        let channel = self.channels.channel(self.ordinal, &self.node, self.lane);
-        Ok(RaftClient::new(channel.map_err(PeerFailure::Unreachable)?)
+        Ok(RaftClient::new(self.channel()?)
             .max_decoding_message_size(MAX_MESSAGE_BYTES)
             .max_encoding_message_size(MAX_MESSAGE_BYTES))
     }
@@ -320,18 +304,16 @@ impl GrpcPeer {
         &self,
         answer: Result<tonic::Response<T>, Status>,
     ) -> Result<T, PeerFailure> {
-        let answer = self.channels.check_answer(self.ordinal, &self.node, answer);
-        answer.map_err(|status| peer_failure(&status))
+        self.transport
+            .check_answer(self.ordinal, &self.node, answer)
+            .map_err(|status| peer_failure(&status))
     }
 }
 
 /// The status message with the innermost cause, because the outer causes carry no details.
 fn describe(status: &Status) -> String {
-    let mut cause = status.source();
-    while let Some(inner) = cause.and_then(std::error::Error::source) {
-        cause = Some(inner);
-    }
-    cause.map_or_else(
+    let causes = std::iter::successors(status.source(), |&cause| cause.source());
+    causes.last().map_or_else(
         || status.message().to_owned(),
         |cause| format!("{}: {cause}", status.message()),
     )
@@ -403,8 +385,7 @@ impl Peer for GrpcPeer {
     }
 
     async fn probe(&self, report: raft::LinkReport) -> Result<raft::LinkReport, PeerFailure> {
-        let channel = self.channels.channel(self.ordinal, &self.node, self.lane);
-        let mut client = LinksClient::new(channel.map_err(PeerFailure::Unreachable)?);
+        let mut client = LinksClient::new(self.channel()?);
         self.check_answer(client.probe(self.headers.request(report)).await)
     }
 

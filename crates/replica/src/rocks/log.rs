@@ -11,7 +11,6 @@ use store::{LogDb, TailState};
 
 use crate::interfaces::{Bounds, FlushCallback, Log, MetaKey, Position, Record};
 
-/// The log of one node, over its [`LogDb`].
 #[derive(Debug)]
 pub struct RocksLog {
     database: Arc<LogDb>,
@@ -44,13 +43,6 @@ const fn key_name(key: MetaKey) -> &'static str {
     }
 }
 
-fn to_record(entry: store::Entry) -> Record {
-    Record {
-        position: entry.position(),
-        bytes: entry.payload,
-    }
-}
-
 impl Log for RocksLog {
     fn bounds(&self) -> io::Result<Bounds> {
         let bounds = self.database.bounds()?;
@@ -62,18 +54,10 @@ impl Log for RocksLog {
     }
 
     fn append(&self, records: Vec<Record>, on_done: FlushCallback) {
-        let entries = records
-            .into_iter()
-            .map(|record| store::Entry {
-                index: record.position.index,
-                term: record.position.term,
-                payload: record.bytes,
-            })
-            .collect();
         let on_done = Box::new(move |result: Result<(), store::Error>| {
             on_done(result.map_err(io::Error::from));
         });
-        self.database.append(entries, on_done);
+        self.database.append(records, on_done);
     }
 
     async fn truncate_after(&self, after: Option<u64>) -> io::Result<()> {
@@ -87,15 +71,12 @@ impl Log for RocksLog {
     }
 
     async fn read(&self, range: Range<u64>, max_bytes: usize) -> io::Result<Vec<Record>> {
-        let recent = self.database.read_recent(range.clone(), max_bytes)?;
-        let entries = if let Some(entries) = recent {
-            entries
-        } else {
-            let database = Arc::clone(&self.database);
-            let reading = tokio::task::spawn_blocking(move || database.read(range, max_bytes));
-            reading.await.map_err(io::Error::other)??
-        };
-        Ok(entries.into_iter().map(to_record).collect())
+        if let Some(recent) = self.database.read_recent(range.clone(), max_bytes)? {
+            return Ok(recent);
+        }
+        let database = Arc::clone(&self.database);
+        let reading = tokio::task::spawn_blocking(move || database.read(range, max_bytes));
+        Ok(reading.await.map_err(io::Error::other)??)
     }
 
     async fn save(&self, key: MetaKey, value: Bytes) -> io::Result<()> {

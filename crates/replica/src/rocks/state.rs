@@ -11,7 +11,7 @@ use std::io::{self, Read as _, Seek as _, SeekFrom, Write as _};
 use std::num::NonZeroUsize;
 use std::path::{Path, PathBuf};
 use std::sync::Arc;
-use std::sync::atomic::{AtomicBool, AtomicU64, Ordering};
+use std::sync::atomic::{AtomicU64, Ordering};
 
 use bytes::Bytes;
 use parking_lot::Mutex;
@@ -20,7 +20,7 @@ use caucus::Roster;
 use headquarters::Headquarters;
 use ledger::{CachedValue, Changes, Fault, KeyGroup, Overlay, Table, Tables, Value, Visit};
 use lru::LruCache;
-use store::{DataDir, StateDb, StateSnapshot, StateStore};
+use store::{DataDir, Folder, StateDb, StateSnapshot, StateStore};
 use tlog::{Hash, SignatureLine, VerifierKey};
 
 use super::cache::{CommitCount, NotCached, TableCache};
@@ -317,7 +317,7 @@ impl State for RocksState {
         let path = self.new_path();
         // RocksDB flushes all tables for a copy. That makes the state durable, so the log
         // may be purged afterwards.
-        let files = self.store.write_copy(&path)?;
+        let files = self.store.current().write_copy(&path)?;
         let folder = Folder::temporary(path);
         // Commits go on while a copy is made, so its position must be read from the copy
         // itself.
@@ -362,35 +362,6 @@ impl State for RocksState {
 fn applied_in(store: &StateStore, path: &Path) -> io::Result<Option<Bytes>> {
     let row = store.open_copy(path)?.get(REPLICA_TABLE, APPLIED_KEY)?;
     Ok(row.map(Bytes::from))
-}
-
-/// A folder that is deleted with its last handle, unless [`keep`](Self::keep) was called.
-#[derive(Debug)]
-struct Folder {
-    path: PathBuf,
-    temporary: AtomicBool,
-}
-
-impl Folder {
-    fn temporary(path: PathBuf) -> Self {
-        Self {
-            path,
-            temporary: AtomicBool::new(true),
-        }
-    }
-
-    fn keep(&self) {
-        self.temporary.store(false, Ordering::Relaxed);
-    }
-}
-
-impl Drop for Folder {
-    fn drop(&mut self) {
-        if self.temporary.load(Ordering::Relaxed) {
-            // If this fails, the next start deletes it.
-            let _ = fs::remove_dir_all(&self.path);
-        }
-    }
 }
 
 /// A copy of the state; its files stay until the last handle to it is dropped.

@@ -46,7 +46,7 @@ impl<L: Log> Log for AnyStartLog<L> {
 
     fn append(&self, records: Vec<Record>, on_flushed: FlushCallback) {
         let bounds = self.0.bounds().unwrap();
-        let first = records.first().map_or(0, |record| record.position.index);
+        let first = records.first().map_or(0, |record| record.index);
         if bounds.last.is_none() && bounds.purged_log_id.is_none() && first > 0 {
             let to = Position {
                 index: first - 1,

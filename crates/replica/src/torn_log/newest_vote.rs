@@ -34,7 +34,6 @@ use crate::interfaces::{Log, MetaKey, State, Transport};
 use crate::types::{Membership, Payload, Vote};
 use crate::{state_machine, wire};
 
-/// Bytes of the log that are read in one step.
 const READ_BYTES: usize = 1 << 20;
 
 const TOO_FEW_VOTES: &str =
@@ -119,9 +118,9 @@ async fn last_membership<L: Log, S: State>(log: &L, state: &S) -> io::Result<Mem
         let Some(last) = records.last() else {
             return Ok(membership);
         };
-        next = last.position.index.saturating_add(1);
+        next = last.index.saturating_add(1);
         for record in records {
-            let entry = wire::entry_from_bytes(record.bytes).map_err(io::Error::other)?;
+            let entry = wire::entry_from_bytes(record.payload).map_err(io::Error::other)?;
             if let Payload::Membership(newer) = entry.payload {
                 membership = newer;
             }

@@ -6,7 +6,7 @@ use futures::stream::{self, StreamExt};
 
 use proto::raft;
 
-use crate::interfaces::{Log as _, MetaKey, Position, Record};
+use crate::interfaces::{Log as _, MetaKey, Record};
 use crate::tests::other_members::{OtherMembers, members};
 use crate::tests::sim::disk::{SimDisk, SimState};
 use crate::types::{AppendEntries, Entry, LeaderId, LogId, Payload, Vote};
@@ -17,8 +17,9 @@ async fn torn_disk() -> SimDisk {
     let disk = SimDisk::new(1, 100..200);
     let log = disk.open_log();
     let record = Record {
-        position: Position { index: 0, term: 1 },
-        bytes: wire::entry_to_bytes(founding_entry()),
+        index: 0,
+        term: 1,
+        payload: wire::entry_to_bytes(founding_entry()),
     };
     log.append(vec![record], Box::new(|_| {}));
     let vote = Vote::new_committed(1, 1);

@@ -41,7 +41,7 @@ impl Contents {
         match write {
             Write::Append(records) => {
                 for record in records {
-                    let index = record.position.index;
+                    let index = record.index;
                     let next = self.last().map_or(0, |last| last.index + 1);
                     assert_eq!(index, next, "an append that leaves a gap or writes over");
                     self.records.insert(index, record.clone());
@@ -65,7 +65,7 @@ impl Contents {
         let last = self
             .records
             .last_key_value()
-            .map(|(_, record)| record.position);
+            .map(|(_, record)| record.position());
         last.or(self.purged.as_ref().map(|(position, _)| *position))
     }
 }
@@ -144,7 +144,7 @@ impl DurableData {
     fn apply(&mut self, write: &Write) {
         self.log.apply(write);
         if let Write::Append(records) = write {
-            let last = records.last().map(|record| record.position.index);
+            let last = records.last().map(|record| record.index);
             self.highest_written = self.highest_written.max(last);
         }
     }
@@ -277,7 +277,8 @@ impl SimDisk {
     /// unflushed write: in the state, or in an entry of the log.
     pub fn would_keep_leaf(&self, index: u64, note: &[u8]) -> bool {
         let mut data = self.lock();
-        let has_note = |record: &Record| record.bytes.windows(note.len()).any(|part| part == note);
+        let has_note =
+            |record: &Record| record.payload.windows(note.len()).any(|part| part == note);
         // It is mostly still where it was found before, and searching a long log is slow.
         let known_entry = data.entry_of_leaf.get(&index);
         if known_entry.is_some_and(|at| data.log.records.get(at).is_some_and(has_note)) {

@@ -44,7 +44,6 @@ pub(super) struct LogCache {
     pub(super) removal_count: u64,
 }
 
-/// Where to read the entries of a range.
 #[derive(Debug)]
 pub(super) struct ReadPlan {
     /// To be read from the disk first; empty if all are in memory.

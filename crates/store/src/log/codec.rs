@@ -41,7 +41,6 @@ pub(super) fn encode_purged(purge_point: &PurgePoint) -> Vec<u8> {
     value
 }
 
-/// The `purged` row read back.
 pub(super) fn decode_purged(value: &[u8]) -> Option<PurgePoint> {
     let (index, rest) = value.split_at_checked(8)?;
     let (term, caller_data) = rest.split_at_checked(8)?;

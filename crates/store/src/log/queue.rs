@@ -170,8 +170,8 @@ impl SharedQueue {
         }
     }
 
-    /// Records that the writer has made a group durable. Returns the new flushed end.
-    pub(super) fn record_written(&self, group: &[AcceptedOperation]) -> u64 {
+    /// Records that the writer has made a group durable.
+    pub(super) fn record_written(&self, group: &[AcceptedOperation]) {
         let mut state = self.state.lock();
         for request in group {
             match &request.operation {
@@ -188,7 +188,6 @@ impl SharedQueue {
         state.cache.evict();
         let flushed_end = state.cache.flushed_end();
         self.flushed_end.store(flushed_end, Ordering::Release);
-        flushed_end
     }
 
     /// One past the last entry that the writer has written, regardless of queued truncations.

@@ -32,20 +32,11 @@ type WriteFn =
     dyn FnMut(&LogDatabase, WriteBatch, bool) -> Result<(), Box<dyn StdError + Send + Sync>> + Send;
 
 /// The step that writes a batch to the disk, with an fsync if the second argument is true.
-pub(super) struct WriteStep(Box<WriteFn>);
+pub(super) struct WriteStep(pub(super) Box<WriteFn>);
 
 impl WriteStep {
     pub(super) fn to_disk() -> Self {
         Self(Box::new(|disk, batch, sync| Ok(disk.write(batch, sync)?)))
-    }
-
-    #[cfg(test)]
-    pub(super) fn with(
-        step: impl FnMut(&LogDatabase, WriteBatch, bool) -> Result<(), Box<dyn StdError + Send + Sync>>
-        + Send
-        + 'static,
-    ) -> Self {
-        Self(Box::new(step))
     }
 }
 
@@ -134,13 +125,9 @@ impl Writer {
         };
         // The group is on disk now, and a crash from here on loses none of it. Callers and
         // observers are told only after this point.
-        let old_end = self.shared.flushed_end();
-        let flushed_end = self.shared.record_written(&group);
+        self.shared.record_written(&group);
         for request in group {
             (request.on_done)(Ok(()));
-        }
-        if flushed_end != old_end {
-            self.observer.on_flushed(flushed_end);
         }
         self.observer.on_group_written(&commit);
         true
@@ -161,7 +148,6 @@ impl Writer {
         // First in the batch, so that the start after a power cut can read it even if the rest was
         // torn.
         batch.put_log_data(self.watermark.to_bytes());
-        let mut entries = 0_usize;
         let mut needs_sync = false;
         let mut is_repaired = false;
         for request in group {
@@ -169,7 +155,6 @@ impl Writer {
             needs_sync |= !matches!(request.operation, Operation::LazyMeta(..));
             match &request.operation {
                 Operation::Append(new_entries) => {
-                    entries = entries.saturating_add(new_entries.len());
                     for entry in new_entries {
                         self.disk.add_entry(&mut batch, entry, &mut self.scratch)?;
                     }
@@ -186,7 +171,6 @@ impl Writer {
                 Operation::SetRepaired => is_repaired = true,
             }
         }
-        let bytes = batch.size_in_bytes();
         let start = Instant::now();
         (self.write_step.0)(&self.disk, batch, needs_sync).map_err(|error| {
             Error::disk(format!("write `{}`", self.disk.path().display()), error)
@@ -195,8 +179,6 @@ impl Writer {
         self.after_write(group, needs_sync, is_repaired)?;
         Ok(GroupCommit {
             operations: group.len(),
-            entries,
-            bytes,
             write_duration,
             synced: needs_sync,
         })
@@ -303,13 +285,8 @@ impl Drop for Writer {
 }
 
 fn error_chain(error: &Error) -> String {
-    let mut text = error.to_string();
-    let mut source = error.source();
-    while let Some(cause) = source {
-        text = format!("{text}: {cause}");
-        source = cause.source();
-    }
-    text
+    let causes = std::iter::successors(error.source(), |&cause| cause.source());
+    causes.fold(error.to_string(), |text, cause| format!("{text}: {cause}"))
 }
 
 #[cfg(test)]

@@ -2,15 +2,14 @@
 
 use std::fs;
 use std::ops::ControlFlow;
-use std::path::{Path, PathBuf};
-use std::sync::atomic::{AtomicBool, Ordering};
+use std::path::Path;
 
 use rocksdb::checkpoint::Checkpoint;
 use rocksdb::{ColumnFamily, DB, DBRawIterator, Options, PrefixRange, ReadOptions, WriteBatch};
 
 use super::REBUILD_ADVICE;
 use crate::error::Error;
-use crate::files::{self, DurableFile};
+use crate::files::{self, DurableFile, Folder};
 use crate::options::{self, BlockCache};
 use crate::rewrite::rewrite;
 
@@ -33,7 +32,6 @@ pub type Change<'a> = (&'a str, &'a [u8], Option<&'a [u8]>);
 /// Gets the key and value of each row in a scan, and may stop the scan.
 pub type RowVisitor<'a> = dyn FnMut(&[u8], &[u8]) -> ControlFlow<()> + 'a;
 
-/// One file of a copy of the state.
 #[derive(Debug, Clone, PartialEq, Eq)]
 pub struct CopiedFile {
     /// Its name inside the copy's folder.
@@ -50,20 +48,6 @@ pub struct StateDb {
     /// INVARIANT: declared after `database`, so that the files are deleted after RocksDB has closed
     /// them.
     folder: Folder,
-}
-
-struct Folder {
-    path: PathBuf,
-    obsolete: AtomicBool,
-}
-
-impl Drop for Folder {
-    fn drop(&mut self) {
-        if self.obsolete.load(Ordering::Acquire) {
-            // If this fails, the next start removes it.
-            let _ = files::remove_tree(&self.path);
-        }
-    }
 }
 
 impl StateDb {
@@ -98,14 +82,10 @@ impl StateDb {
     }
 
     fn new(database: DB, path: &Path, tables: &[&'static str]) -> Self {
-        let folder = Folder {
-            path: path.to_owned(),
-            obsolete: AtomicBool::new(false),
-        };
         Self {
             database,
             tables: tables.to_vec(),
-            folder,
+            folder: Folder::kept(path.to_owned()),
         }
     }
 
@@ -163,7 +143,6 @@ impl StateDb {
         }
     }
 
-    /// The folder it is in, for messages.
     pub fn path(&self) -> &Path {
         &self.folder.path
     }
@@ -224,7 +203,9 @@ impl StateDb {
         Ok(empty)
     }
 
-    pub(super) fn write_copy(&self, path: &Path) -> Result<Vec<CopiedFile>, Error> {
+    /// Writes a copy of this state into `path`, which must not exist, and lists its files.
+    /// They are hard links where the file system allows, so this takes milliseconds and little room.
+    pub fn write_copy(&self, path: &Path) -> Result<Vec<CopiedFile>, Error> {
         Checkpoint::new(&self.database)
             .and_then(|checkpoint| checkpoint.create_checkpoint(path))
             .map_err(|error| self.error_for("checkpoint", error))?;
@@ -243,7 +224,7 @@ impl StateDb {
     }
 
     pub(super) fn delete_when_released(&self) {
-        self.folder.obsolete.store(true, Ordering::Release);
+        self.folder.discard();
     }
 
     fn walk(

@@ -48,7 +48,7 @@ fn snapshot_from_elsewhere(into: &Path) {
     let theirs = open_store(&folder);
     put(&theirs.current(), "P-1", "theirs");
     let copy_path = folder.path().join("checkpoint");
-    for file in theirs.write_copy(&copy_path).unwrap() {
+    for file in theirs.current().write_copy(&copy_path).unwrap() {
         assert_eq!(
             fs::copy(copy_path.join(&file.name), into.join(&file.name)).unwrap(),
             file.size_bytes

@@ -294,7 +294,6 @@ fn security_key_error() -> Problem {
     Problem::new(StatusCode::FORBIDDEN, message)
 }
 
-/// The command for an action of a signed-in person.
 fn session_command(
     session: Option<SecretHash>,
     act: DeskAction,

@@ -32,9 +32,7 @@ impl DeskCache {
         &self,
         core: &Arc<Core>,
     ) -> Result<Arc<WaitingWork>, ReadError> {
-        let read = core.read_tables(ReadPriority::High, |core, tables| {
-            work::waiting_work(core, tables)
-        });
+        let read = core.read_tables(ReadPriority::High, work::waiting_work);
         self.waiting_work.get_fresh(QUEUES_MAX_AGE, read).await
     }
 

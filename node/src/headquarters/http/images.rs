@@ -10,6 +10,7 @@ use axum::response::IntoResponse;
 use ledger::ReadAccess;
 use receipt::leaf::Role;
 use serde::Serialize;
+use store::TransferState;
 use tlog::{SignedNote, VerifierKey};
 
 use super::desk_user::DeskUser;
@@ -18,7 +19,7 @@ use crate::front::claim;
 use crate::front::path::image_hash;
 use crate::front::problem::Problem;
 use crate::front::response::{self, Reply};
-use crate::headquarters::images::{ImageError, UploadState, append_part, find};
+use crate::headquarters::images::{ImageError, append_part, find};
 use crate::headquarters::work;
 
 /// The progress of an upload.
@@ -39,9 +40,9 @@ pub(crate) async fn upload_part(
     body: Bytes,
 ) -> Reply {
     let (bytes, stored) = match append_part(&core, image_hash(&image)?, offset, body).await? {
-        UploadState::Partial(bytes) => (bytes, false),
-        UploadState::Stored => (0, true),
-        UploadState::HashMismatch => {
+        TransferState::Partial(bytes) => (bytes, false),
+        TransferState::Complete => (0, true),
+        TransferState::HashMismatch => {
             let message = "other bytes came than were announced; send the image from its beginning";
             return Err(Problem::new(StatusCode::UNPROCESSABLE_ENTITY, message));
         }

@@ -19,7 +19,6 @@ use crate::headquarters::work;
 /// A command for the log, and the session that it starts or continues.
 pub(super) type CommandWithSession = (Command, Option<SecretHash>);
 
-/// The command for a card, and the session that it starts.
 pub(super) async fn with_card(
     core: &Arc<Core>,
     note: String,
@@ -45,7 +44,6 @@ pub(super) async fn with_card(
     Ok((command, Some(session)))
 }
 
-/// The command for a security key, and the session that it starts.
 pub(super) fn with_security_key(
     text: String,
     touch: KeyAssertion,

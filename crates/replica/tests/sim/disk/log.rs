@@ -108,7 +108,7 @@ impl Log for SimLog {
             last: view
                 .records
                 .last_key_value()
-                .map(|(_, record)| record.position),
+                .map(|(_, record)| record.position()),
         })
     }
 
@@ -137,7 +137,7 @@ impl Log for SimLog {
             if bytes >= max_bytes && !records.is_empty() {
                 break;
             }
-            bytes += record.bytes.len();
+            bytes += record.payload.len();
             records.push(record.clone());
         }
         Ok(records)

@@ -9,17 +9,12 @@ use super::*;
 #[derive(Default)]
 struct Listener {
     groups: Mutex<Vec<GroupCommit>>,
-    flushed: Mutex<Vec<u64>>,
     stopped: Mutex<Vec<String>>,
 }
 
 impl LogObserver for Listener {
     fn on_group_written(&self, group: &GroupCommit) {
         self.groups.lock().push(*group);
-    }
-
-    fn on_flushed(&self, end: u64) {
-        self.flushed.lock().push(end);
     }
 
     fn on_stopped(&self, reason: &str) {
@@ -31,11 +26,11 @@ impl LogObserver for Listener {
 fn gated_disk() -> (WriteStep, Receiver<()>, Sender<()>) {
     let (arrived, arrivals) = mpsc::channel();
     let (gate, permits) = mpsc::channel();
-    let write_step = WriteStep::with(move |disk, batch, sync| {
+    let write_step = WriteStep(Box::new(move |disk, batch, sync| {
         arrived.send(())?;
         permits.recv()?;
         Ok(disk.write(batch, sync)?)
-    });
+    }));
     (write_step, arrivals, gate)
 }
 
@@ -81,10 +76,9 @@ fn writes_queued_during_an_fsync_share_the_next_in_order() {
         .groups
         .lock()
         .iter()
-        .map(|group| (group.operations, group.entries))
+        .map(|group| group.operations)
         .collect();
-    assert_eq!(sizes, [(1, 1), (5, 6)]);
-    assert_eq!(*listener.flushed.lock(), [1, 6]);
+    assert_eq!(sizes, [1, 5]);
 }
 
 #[test]
@@ -127,14 +121,14 @@ fn after_one_failed_write_everything_fails_and_nothing_is_written_again() {
     let (gate, permits) = mpsc::channel::<()>();
     let attempts = Arc::new(AtomicUsize::new(0));
     let attempt_counter = Arc::clone(&attempts);
-    let write_step = WriteStep::with(move |disk, batch, sync| {
+    let write_step = WriteStep(Box::new(move |disk, batch, sync| {
         if attempt_counter.fetch_add(1, Ordering::SeqCst) == 0 {
             return Ok(disk.write(batch, sync)?);
         }
         arrived.send(())?;
         permits.recv()?;
         Err("no space left on device".into())
-    });
+    }));
     let listener = Arc::new(Listener::default());
     let log = test_dir.open_with(write_step, Arc::clone(&listener));
     log.append_and_wait(entries(0..3, 1));

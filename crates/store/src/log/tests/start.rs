@@ -179,7 +179,7 @@ fn the_mark_is_lowered_before_anything_is_cut_off() {
     );
 
     // The machine stops between the two: the mark is lower, and the log still has everything.
-    let failing_write = WriteStep::with(|_, _, _| Err("power".into()));
+    let failing_write = WriteStep(Box::new(|_, _, _| Err("power".into())));
     let log = test_dir.open_with(failing_write, Arc::new(()));
     assert_eq!(log.flushed_end(), 10);
     assert!(wait(|done| log.truncate_after(Some(4), done)).is_err());
