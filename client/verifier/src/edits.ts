@@ -1,4 +1,5 @@
 /** The lines of an `amend` leaf, with which the authority corrects names and adds candidates. */
+import { attempt } from "./bytes.js";
 import { type Lines, placeName, token, VISIBLE } from "./lines.js";
 import { telephone } from "./rules.js";
 
@@ -15,12 +16,8 @@ const MAX_EDITS = 16;
 export const MAX_AMENDMENTS = 256;
 
 export function readEdits(lines: Lines): Edit[] {
-  const edits = lines.list(
-    "edit",
-    readEdit,
-    ({ kind, id }) => `${kind === "district" ? "unit" : kind} ${id}`,
-    MAX_EDITS,
-  );
+  const keyOf = ({ kind, id }: Edit): string => `${kind === "district" ? "unit" : kind} ${id}`;
+  const edits = lines.list("edit", readEdit, keyOf, MAX_EDITS);
   if (edits.length === 0) throw lines.fault("expected `edit …`");
   return edits;
 }
@@ -30,17 +27,12 @@ function readEdit(line: string): Edit | null {
   const [, kind = "", id = "", escaped = ""] = named ?? /^(telephone|title)() (.+)$/.exec(line) ?? [];
   const text = unescaped(escaped);
   if (text === null || !VISIBLE.test(text) || (named !== null && token(id) === null)) return null;
-  return (kind === "telephone" ? telephone : kind === "district" ? token : placeName)(text) === null
-    ? null
-    : { kind, id, text };
+  const read = kind === "telephone" ? telephone : kind === "district" ? token : placeName;
+  return read(text) === null ? null : { kind, id, text };
 }
 
 /** Only `%` and the bytes outside ASCII are escaped, so that a name has one form. */
 function unescaped(escaped: string): string | null {
-  try {
-    const text = decodeURIComponent(escaped);
-    return text.replace(/%|[^ -~]+/g, encodeURIComponent) === escaped ? text : null;
-  } catch {
-    return null;
-  }
+  const text = attempt(() => decodeURIComponent(escaped));
+  return text?.replace(/%|[^ -~]+/g, encodeURIComponent) === escaped ? text : null;
 }

@@ -2,7 +2,7 @@
  * Parses the three forms of a receipt: the `.tlog-proof` file, its JSON form, and the text of a QR code. Nothing is
  * verified here.
  */
-import { base64, decimal, equal, fromBase45, fromBase64, fromHash, fromUtf8, utf8 } from "./bytes.js";
+import { decimal, equal, fromBase45, fromBase64, fromHash, fromUtf8, utf8 } from "./bytes.js";
 import { Election, inForce } from "./election.js";
 import { MAX_PROOF_HASHES, leafHash, rootFromPath } from "./merkle.js";
 import { CHECKPOINT, MANIFEST, Malformed, SignatureLine, SignedCheckpoint, VerifierKey, cosignedAt, parseCheckpoint, verifies, checkpointText } from "./note.js";
@@ -66,12 +66,6 @@ function fromJson(text: string): Receipt {
     throw new Malformed(1, "not a receipt in JSON");
   }
   return whole(bytes, BigInt(index), inclusion, checkpoint);
-}
-
-/** Writes a complete receipt as a file. Reading the file gives the same receipt. */
-export function toProof({ entry, index, path }: Receipt, checkpoint: string): string {
-  const hashes = path.map((hash) => `${base64(hash)}\n`).join("");
-  return `c2sp.org/tlog-proof@v1\nextra ${base64(entry ?? new Uint8Array())}\nindex ${index}\n${hashes}\n${checkpoint}`;
 }
 
 /**

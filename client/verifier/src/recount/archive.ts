@@ -75,12 +75,8 @@ function required<T>(path: string, exit: number, read: () => T): T {
     return read();
   } catch (error) {
     const isDenied = error instanceof Error && "code" in error && error.code === "EACCES";
-    throw new Problem(
-      isDenied ? EXIT.usage : exit,
-      `cannot read the archive's \`${path}\``,
-      causeOf(error),
-      WHOLE_COPY,
-    );
+    const what = `cannot read the archive's \`${path}\``;
+    throw new Problem(isDenied ? EXIT.usage : exit, what, causeOf(error), WHOLE_COPY);
   }
 }
 
@@ -115,12 +111,10 @@ function electionOf(files: Uint8Array[], stored: Map<string, Uint8Array>, pinned
     throw incompleteArchive(`a file of its bundle is missing or cut short: ${error.message}`);
   }
   if (pins(pinned, election.genesis)) return election;
-  throw new Problem(
-    EXIT.invalid,
-    "the archive does not have the fingerprint that you gave",
-    `it is of the election \`${election.id}\`, with the fingerprint ${fingerprintOf(election.genesis)}`,
-    "compare your fingerprint with the one that was published before the night; if they are equal, do not trust this archive",
-  );
+  const why = `it is of the election \`${election.id}\`, with the fingerprint ${fingerprintOf(election.genesis)}`;
+  const now =
+    "compare your fingerprint with the one that was published before the night; if they are equal, do not trust this archive";
+  throw new Problem(EXIT.invalid, "the archive does not have the fingerprint that you gave", why, now);
 }
 
 function verifiedCheckpoint(bytes: Uint8Array, election: Election): { signed: SignedCheckpoint; version: Version } {

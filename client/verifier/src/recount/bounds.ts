@@ -27,10 +27,9 @@ export function isProvenFinal(precincts: Precincts, part: Part): boolean {
   for (const unit of night.unitsOf(part).filter((one) => !night.isTestLine(one))) {
     const range = rangeOf(precincts, part, unit, ratioOf(unit));
     if (range === null) return false;
-    const district = districts.get(districtOf(night, unit)) ?? { unit, lows: [], highs: [] };
+    const district = districts.getOrInsert(districtOf(night, unit), { unit, lows: [], highs: [] });
     district.lows.push(range.low);
     district.highs.push(range.high);
-    districts.set(districtOf(night, unit), district);
   }
   const sum = (units: Row[][]): Row[] => sumOf(night.rules, part, units);
   const sums = [...districts.values()].map(({ unit, lows, highs }) => ({ unit, low: sum(lows), high: sum(highs) }));
@@ -58,14 +57,11 @@ function rangeOf(precincts: Precincts, part: Part, unit: Unit, ratio: Fraction):
   const claims = possibleClaims(precincts, unit).map((claim) => rowsOf(night.rules, part, claim.sheet, ratio));
   const range = rangeOfSheets(night, part, current, claims, ratio);
   // In a caucus, other numbers of people can give any award.
+  const isOpen = ([column, low]: [string, bigint], high: Row | undefined): boolean =>
+    (unit.pool !== null || !result.includes(column)) && low !== high?.numbers.get(column);
   const isAwardOpen =
     night.rules.award !== null &&
-    range.low.some(({ numbers }, at) =>
-      [...numbers].some(
-        ([column, low]) =>
-          (unit.pool !== null || !result.includes(column)) && low !== range.high[at]?.numbers.get(column),
-      ),
-    );
+    range.low.some(({ numbers }, at) => [...numbers].some((number) => isOpen(number, range.high[at])));
   if (sheet !== null && precincts.standing(unit) !== "held" && !isAwardOpen) {
     const drawn = drawnRows(night, unit, part, sheet);
     const moved = (rows: Row[], step: bigint): Row[] =>
@@ -82,11 +78,8 @@ function rangeOf(precincts: Precincts, part: Part, unit: Unit, ratio: Fraction):
   const high = current.map(({ group, numbers }): Row => {
     // One ballot can name several people as write-ins.
     const votes = group === null ? 0n : isUnnamed(night, part, group) ? limit * marks : limit;
-    return {
-      group,
-      numbers: new Map([...numbers.keys()].map((column) => [column, column === blank ? 0n : limit])),
-      worth: times(ratio, votes),
-    };
+    const largest = new Map([...numbers.keys()].map((column) => [column, column === blank ? 0n : limit]));
+    return { group, numbers: largest, worth: times(ratio, votes) };
   });
   return { low: rowsOf(night.rules, part, null, ratio), high };
 }

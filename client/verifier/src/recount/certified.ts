@@ -17,6 +17,8 @@ export interface Outcome {
   sentence: string;
 }
 
+const notChecked = (sentence: string): Outcome => ({ result: "not_checked", sentence });
+
 /** Adds a difference to each contest whose file has another status or date. All contests are of these precincts. */
 export function compareCertified(now: Precincts, contests: ContestRecount[]): Outcome {
   const isRevoked = now.night.certification !== null && now.isStolen(now.night.certification.by);
@@ -34,20 +36,15 @@ export function compareCertified(now: Precincts, contests: ContestRecount[]): Ou
     const stands = change === null || winners?.print === printAt(change.certified, contest.part, change.night);
     contest.compareOutcome(stands ? winners : null, !isOfficial ? "counting" : change ? "corrected" : "certified");
   }
-  if (isRevoked) return { result: "not_checked", sentence: "A key of the certification was revoked as stolen." };
-  if (certification === null || then === null)
-    return { result: "not_checked", sentence: "The results are not certified." };
+  if (isRevoked) return notChecked("A key of the certification was revoked as stolen.");
+  if (certification === null || then === null) return notChecked("The results are not certified.");
   const totals = `the totals that were certified in leaf ${certification.by.index}`;
   const wrong = wrongSum(certification.totals, then);
   if (wrong !== null) return { result: "failed", sentence: `The log's records do not give ${totals}: ${wrong}.` };
-  if (change !== null) {
-    return {
-      result: "not_checked",
-      sentence: `The results were corrected after leaf ${certification.by.index}: ${change.what}.`,
-    };
-  }
+  if (change !== null)
+    return notChecked(`The results were corrected after leaf ${certification.by.index}: ${change.what}.`);
   return contests.some(({ lacksPrecincts }) => lacksPrecincts)
-    ? { result: "not_checked", sentence: `Precincts are withheld, so the published sums are not ${totals}.` }
+    ? notChecked(`Precincts are withheld, so the published sums are not ${totals}.`)
     : { result: "passed", sentence: `The sums equal ${totals}.` };
 }
 
@@ -68,10 +65,9 @@ function changeSince({ by }: Certification, then: Precincts, now: Precincts): st
   const amendment = records.all.slice(by.index, size).find(changesNames);
   if (amendment !== undefined) return `leaf ${amendment.index} has changed a name, a candidate or the roster`;
   const [before, after] = [then.sheets(), now.sheets()];
-  const units = [...then.night.roster.units.values(), ...roster.units.values()].filter(
-    (unit) => !now.night.isTestLine(unit),
-  );
-  const changed = units.find(({ id }) => figuresOf(before.get(id)) !== figuresOf(after.get(id)));
+  const differs = (id: string): boolean => figuresOf(before.get(id)) !== figuresOf(after.get(id));
+  const units = [...then.night.roster.units.values(), ...roster.units.values()];
+  const changed = units.find((unit) => !now.night.isTestLine(unit) && differs(unit.id));
   return changed === undefined ? null : `${label(changed)} has other figures`;
 }
 

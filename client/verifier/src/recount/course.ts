@@ -137,11 +137,8 @@ export class Course {
     const head = this.head?.record;
     if (head === undefined || field(record, "channel") !== null || this.aside >= MOST_REPEATS) return false;
     const isOlder = BigInt(field(record, "time") ?? 0) <= BigInt(field(head, "time") ?? 0);
-    const same = this.reports.filter(
-      (one) =>
-        one.signedBy[0]?.key === record.signedBy[0]?.key &&
-        printOf(one) + tiesOf(one) === printOf(record) + tiesOf(record),
-    );
+    const own = this.reports.filter(({ signedBy }) => signedBy[0]?.key === record.signedBy[0]?.key);
+    const same = own.filter((one) => printOf(one) + tiesOf(one) === printOf(record) + tiesOf(record));
     if (same.includes(head)) this.repeats.add(record.hash);
     else if (!isOlder || !same.some(({ index }) => index < head.index)) return false;
     this.aside += 1;
@@ -172,18 +169,15 @@ export class Course {
 
   /** Reviewers who change a call's figures prove no more, unless they have the paper. */
   private staysCall(record: LogRecord): boolean {
-    const hasPaper = [...this.entries.values()].some((all) =>
-      all.slice(-1).some((one) => field(one, "channel") === "paper"),
-    );
+    const newest = [...this.entries.values()].flatMap((all) => all.slice(-1));
+    const hasPaper = newest.some((entry) => field(entry, "channel") === "paper");
     return this.head?.isCall === true && field(record, "evidence") === null && !hasPaper;
   }
 
   /** Whether a record differs from the head in a cell that no later correction has changed. */
   private differs(record: LogRecord, head: Head, around: Surroundings): boolean {
-    const later = this.corrections.filter(
-      ({ index, signedBy }) => index > record.index && around.doubtedBy(signedBy) < 0,
-    );
-    const overruled = later.flatMap(changedIn);
+    const later = this.corrections.filter(({ index }) => index > record.index);
+    const overruled = later.filter(({ signedBy }) => around.doubtedBy(signedBy) < 0).flatMap(changedIn);
     return differingIn(record, head.source).some((name) => !overruled.includes(name));
   }
 
@@ -234,8 +228,7 @@ export class Course {
       this.rivals.delete(record);
       this.supersede(record.report.supersedes, around);
     }
-    const head = record?.report && headOf(record, record.report.seq);
-    this.replace(head ?? null, index);
+    this.replace(record?.report ? headOf(record, record.report.seq) : null, index);
   }
 
   /** The rivals before the leaf `seen` are compared anew. Only a reviewer's hold outlasts its head. */

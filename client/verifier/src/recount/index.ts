@@ -45,6 +45,8 @@ const CONFIRMED = [
   "Only the paper sheets show whether the signed figures are true.",
 ];
 
+const UNCOUNTED = "Reports that do not count, and that their chair has not corrected; `tally trace PRECINCT` says why";
+
 type ResultsFile = { name: string; bytes: Uint8Array };
 
 /**
@@ -162,7 +164,7 @@ function aboutArchive({ election, entries, cosigners }: Archive, pinned: Fingerp
 }
 
 function aboutContest(contest: ContestRecount): string[] {
-  const { night, part, file, totals } = contest;
+  const { night, part, file, totals, delegates, outcome } = contest;
   const heading = ["", `${file.name}: ${part.name ?? night.rules.title}, at ${night.size} leaves`];
   const { found } = contest.differences;
   if (found.length > 0) {
@@ -181,10 +183,8 @@ function aboutContest(contest: ContestRecount): string[] {
     ...heading,
     `  ${MARKS.passed} The figures of ${progress} equal their signed records, and add up to:`,
     ...rows,
-    ...(contest.delegates === ""
-      ? []
-      : [`  ${MARKS.passed} National delegates by these figures: ${contest.delegates}.`]),
-    ...(contest.outcome === "" ? [] : [`  ${MARKS.passed} ${contest.outcome}.`]),
+    ...(delegates === "" ? [] : [`  ${MARKS.passed} National delegates by these figures: ${delegates}.`]),
+    ...(outcome === "" ? [] : [`  ${MARKS.passed} ${outcome}.`]),
   ];
 }
 
@@ -220,10 +220,7 @@ function remarks(precincts: Precincts, contests: ContestRecount[]): string[] {
   const newer = `The archive has ${counted(later.length, "newer leaf", "newer leaves")} than these results.`;
   return [
     ...listed("Not published, and in no sum", abridged(withheld.map(label), MAX_PRECINCTS)),
-    ...listed(
-      "Reports that do not count, and that their chair has not corrected; `tally trace PRECINCT` says why",
-      others,
-    ),
+    ...listed(UNCOUNTED, others),
     ...listed("Among the disputes and counts that are open", open),
     ...listed("Contests that were not recounted, because no file of them was given", missing.map(nameOf)),
     ...(later.length === 0 ? [] : [`${newer} To recount the newest results, fetch them again.`]),
@@ -237,9 +234,8 @@ function uncounted(history: LogRecord[], head: Head | null): LogRecord[] {
   const corrected = new Set(reports.map(({ report }) => report?.supersedes));
   const isReplaced = (record: LogRecord): boolean =>
     corrected.has(record.hash) || (isCallWithoutCode(record) && record !== reports.at(-1));
-  const known = [...reports.filter(isReplaced), ...[head, head?.before].flatMap((one) => one?.source ?? [])].map(
-    printOf,
-  );
+  const sources = [head, head?.before].flatMap((one) => one?.source ?? []);
+  const known = [...reports.filter(isReplaced), ...sources].map(printOf);
   return reports.filter((record) => !known.includes(printOf(record)));
 }
 

@@ -127,10 +127,8 @@ export class Night {
   /** Whether a precinct has figures from after it was closed or merged, and reviewers have not refused them. */
   hasReportAfterRemoval(): boolean {
     return [...this.removals].some(([id, removedAt]) => {
-      const later = (this.histories.get(id) ?? []).filter(
-        ({ index, figures }) => index > removedAt && figures !== null,
-      );
-      return !this.roster.units.has(id) && later.slice(-1).some((last) => field(last, "adopt") !== "no");
+      const last = this.histories.get(id)?.findLast(({ index, figures }) => index > removedAt && figures !== null);
+      return !this.roster.units.has(id) && last !== undefined && field(last, "adopt") !== "no";
     });
   }
 
@@ -204,10 +202,9 @@ export class Night {
 
   /** A trial that counts takes its place by its own leaf. */
   addToHistory(unit: string, record: LogRecord): void {
-    const history = this.histories.get(unit) ?? [];
+    const history = this.histories.getOrInsert(unit, []);
     history.push(record);
     history.sort((one, other) => one.index - other.index);
-    this.histories.set(unit, history);
   }
 
   private amend({ kind, id, text }: Edit): void {

@@ -55,12 +55,8 @@ const canLead = (night: Night, part: Part, id: string): boolean =>
   !isUnnamed(night, part, id) && !isAbstention(id) && !night.marked(part, "never").includes(id);
 
 function beginsWith(name: string, answers: string): boolean {
-  const words =
-    name
-      .toLowerCase()
-      .replaceAll("í", "i")
-      .replaceAll("ó", "o")
-      .match(/[\p{Alphabetic}\p{N}]+/gu) ?? [];
+  const plain = name.toLowerCase().replaceAll("í", "i").replaceAll("ó", "o");
+  const words = plain.match(/[\p{Alphabetic}\p{N}]+/gu) ?? [];
   return new RegExp(`^(${answers})( |$)`).test(words.join(" "));
 }
 

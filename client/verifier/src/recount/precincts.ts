@@ -102,8 +102,8 @@ export class Precincts {
     const unit = night.roster.units.get(record.unit ?? field(record, "merge")?.split(" ")[1] ?? "");
     // With safeguards, votes for the test line count nowhere.
     if (unit === undefined || (night.has("safeguards") && night.isTestLine(unit) && hasVotes(record))) return;
-    const [course, before] = [this.courses.get(unit.id) ?? new Course(), this.duplicatesOf(unit)];
-    this.courses.set(unit.id, course);
+    const before = this.duplicatesOf(unit);
+    const course = this.courses.getOrInsertComputed(unit.id, () => new Course());
     const isUnclear = before.size > MOST_DUPLICATES + 1 && findingsOf(record).includes("E_duplicate_row");
     if (isUnclear || !course.follow(record, this.around(unit))) {
       throw new Problem(
@@ -213,7 +213,7 @@ export class Precincts {
       this.night.hasLevel(5) && filled.length > 1 && smallerSheets >= 10n ** BigInt(9 - Math.min(filled.length, 4));
     if (!isRare && !(people > 10n && isLarge && hasSeveralColumns)) return new Set();
     const print = filled.map(({ column, group, count }) => `${column} ${group} ${count}`).join();
-    return this.alike.set(print, this.alike.get(print) ?? new Set()).get(print) ?? new Set();
+    return this.alike.getOrInsert(print, new Set());
   }
 
   /** A sheet may be older than an added candidate. */

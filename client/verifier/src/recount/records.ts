@@ -112,8 +112,7 @@ export class Records {
     const key = parseKey(field(record, "vkey") ?? "");
     const [role, unit, slot] = [field(record, "role"), field(record, "unit"), field(record, "slot")];
     if (key === null) return;
-    const earlier = this.enrolled.get(key.name) ?? [];
-    this.enrolled.set(key.name, [{ key, role, unit, slot, since: record.index }, ...earlier]);
+    this.enrolled.getOrInsert(key.name, []).unshift({ key, role, unit, slot, since: record.index });
   }
 
   private parse(entry: Uint8Array, index: number): LogRecord {

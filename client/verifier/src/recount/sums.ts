@@ -103,15 +103,11 @@ export function areasOf(night: Night, part: Part, hasTestLine = true): Area[] {
   const counties = listed.sort(byId).map((county) => area("county", county));
   const pools = [...night.rules.pools.values()].map((pool) => area("pool", pool));
   const places = [...counties.filter((county) => part.id === null || county.units.length > 0), ...pools];
-  const districts = [...new Set(places.flatMap(({ district }) => district ?? []))].sort().map(
-    (id): Area => ({
-      level: "district",
-      id,
-      name: id,
-      district: null,
-      units: places.flatMap((place) => (place.district === id ? place.units : [])),
-    }),
-  );
+  const district = (id: string): Area => {
+    const inside = places.flatMap((place) => (place.district === id ? place.units : []));
+    return { level: "district", id, name: id, district: null, units: inside };
+  };
+  const districts = [...new Set(places.flatMap((place) => place.district ?? []))].sort().map(district);
   return [{ level: "state", id: "", name: null, district: null, units }, ...districts, ...places];
 }
 

@@ -3,14 +3,7 @@
 import type { JSX } from "preact";
 import { NameLink } from "../shared/elements.tsx";
 import { addressOfArea, addressOfContest, addressOfUnit } from "../shared/results/addresses.ts";
-import {
-  type Area,
-  type ListedUnit,
-  type Precincts,
-  pathOf,
-  type Totals,
-  useKnown,
-} from "../shared/results/documents.ts";
+import type { Area, ListedUnit, Totals } from "../shared/results/documents.ts";
 import { headline } from "../shared/results/headline.ts";
 import { count } from "../shared/results/numbers.ts";
 import { ProgressBar } from "../shared/results/progress.tsx";
@@ -20,13 +13,13 @@ import { listed } from "../shared/words/forms.ts";
 import { withFullStops } from "../shared/words/headline.ts";
 import { words } from "../shared/words/index.ts";
 import { label } from "../shared/words/labels.ts";
-import { byName, everyUnitOf, UnitList, UnitState } from "./lists.tsx";
+import { byName, everyUnitOf, UnitList, UnitState, usePrecincts } from "./lists.tsx";
 import { Loading } from "./loading.tsx";
 import { type Choice, Race } from "./race.tsx";
 import { EmbargoLine, Holds } from "./state.tsx";
 
 export function CountyPage({ totals, area, choice }: { totals: Totals; area: Area; choice: Choice }) {
-  const precincts = useKnown<Precincts>(pathOf("precincts"), totals);
+  const precincts = usePrecincts(totals);
   const units = (precincts === null ? [] : everyUnitOf(precincts)).filter((unit) => unit.area === area.id).sort(byName);
   const scopes = ["all", `county ${area.id}`, ...units.map(({ id }) => `unit ${id}`)];
   const hasFigures = area.values.length > 0;
@@ -64,6 +57,7 @@ export function CountyPage({ totals, area, choice }: { totals: Totals; area: Are
         <section>
           <h2 class="beside-tabs">{words.precincts}</h2>
           {precincts === null ? <Loading /> : <CountyPrecincts totals={totals} units={units} />}
+          {units.some(({ impossible }) => impossible) && <p class="notes">† {words.aboutImpossible}</p>}
         </section>
       </div>
     </>
@@ -72,30 +66,23 @@ export function CountyPage({ totals, area, choice }: { totals: Totals; area: Are
 
 /** The precincts of one county, each with its state, its leader and the leader's votes. */
 function CountyPrecincts({ totals, units }: { totals: Totals; units: readonly ListedUnit[] }): JSX.Element {
-  const hasLeads = units.some(({ lead }) => lead != null);
+  if (units.every(({ lead }) => lead == null)) return <UnitList units={units} />;
   return (
     <>
-      {hasLeads ? (
-        <>
-          <p class="notes about-leads">
-            {words.aboutLeads[isAward(totals) ? "people" : totals.question ? "answer" : "votes"]}
-          </p>
-          <ul class="places with-leads">
-            {units.map((unit) => (
-              <li key={unit.id}>
-                <span>
-                  <NameLink href={addressOfUnit(unit.id)} name={unit.name} />
-                  <UnitState unit={unit} />
-                </span>
-                {unit.lead != null && <Lead totals={totals} lead={unit.lead} />}
-              </li>
-            ))}
-          </ul>
-        </>
-      ) : (
-        <UnitList units={units} />
-      )}
-      {units.some(({ impossible }) => impossible) && <p class="notes">† {words.aboutImpossible}</p>}
+      <p class="notes about-leads">
+        {words.aboutLeads[isAward(totals) ? "people" : totals.question ? "answer" : "votes"]}
+      </p>
+      <ul class="places with-leads">
+        {units.map((unit) => (
+          <li key={unit.id}>
+            <span>
+              <NameLink href={addressOfUnit(unit.id)} name={unit.name} />
+              <UnitState unit={unit} />
+            </span>
+            {unit.lead != null && <Lead totals={totals} lead={unit.lead} />}
+          </li>
+        ))}
+      </ul>
     </>
   );
 }

@@ -3,19 +3,12 @@ import type { ComponentChildren, JSX } from "preact";
 import { useState } from "preact/hooks";
 import { Button } from "../shared/elements.tsx";
 import { addressOfUnit } from "../shared/results/addresses.ts";
-import {
-  type Area,
-  type Disputes,
-  type Precincts,
-  pathOf,
-  type Totals,
-  useKnown,
-} from "../shared/results/documents.ts";
+import { type Area, type Disputes, pathOf, type Totals, useKnown } from "../shared/results/documents.ts";
 import { count } from "../shared/results/numbers.ts";
 import { disputeWords } from "../shared/words/disputes.ts";
 import { embargoWords } from "../shared/words/embargo.ts";
 import { day, minute, words } from "../shared/words/index.ts";
-import { byName, UnitList } from "./lists.tsx";
+import { byName, UnitList, usePrecincts } from "./lists.tsx";
 import { Loading } from "./loading.tsx";
 import { searchFor } from "./search.ts";
 
@@ -76,7 +69,7 @@ function Lists({ found, typed, totals }: { found: Disputes; typed: string; total
 }
 
 function UnderReview({ totals, areas, typed }: Props & { typed: string }): JSX.Element | null {
-  const precincts = useKnown<Precincts>(pathOf("precincts"), totals);
+  const precincts = usePrecincts(totals);
   if (totals.embargoed) return <p class="notes">{embargoWords.reviews}</p>;
   if (precincts === null) return null;
   const nameOf = (area: string): string => areas.find(({ id }) => id === area)?.name ?? "";
@@ -132,14 +125,11 @@ function DisputeEntry({ dispute, totals }: { dispute: Dispute; totals: Totals })
 function ReviewEntry({ review }: { review: Review }): JSX.Element {
   const { decision, changed, open } = review;
   const outcome = changed ? disputeWords.adopted : disputeWords.notAdopted;
-  const sentences = [
-    disputeWords.decision[decision] ?? decision,
-    ["recanvass", "recount"].includes(decision) && outcome,
-  ];
+  const sentence = disputeWords.decision[decision] ?? decision;
   return (
     <li>
       <Entry act={review} tag={open && <span class="tag open">{disputeWords.inReview}</span>}>
-        <p>{sentences.filter(Boolean).join(" ")}</p>
+        <p>{["recanvass", "recount"].includes(decision) ? `${sentence} ${outcome}` : sentence}</p>
       </Entry>
     </li>
   );

@@ -22,6 +22,8 @@ const alphabet = new Intl.Collator(language, { numeric: true });
 export const byName = (one: { name: string }, other: { name: string }): number =>
   alphabet.compare(one.name, other.name);
 
+export const usePrecincts = (totals: Totals): Precincts | null => useKnown(pathOf("precincts"), totals);
+
 /** Readers also look for the precincts that were closed or merged. */
 export const everyUnitOf = ({ units, removed = [] }: Precincts): ListedUnit[] => [...units, ...removed];
 
@@ -119,14 +121,13 @@ export function Places({ totals, areas, typed, ifNone }: PlacesProps): JSX.Eleme
 const MOST_MISSING = 100;
 
 export function OpenUnits({ totals, areas }: { totals: Totals; areas: readonly Area[] }) {
-  const precincts = useKnown<Precincts>(pathOf("precincts"), totals);
+  const precincts = usePrecincts(totals);
   if (precincts === null) return <Loading />;
   const units = [...precincts.units].sort(byName);
   const nameOf = (area: string): string => areas.find(({ id }) => id === area)?.name ?? "";
-  const [impossible, review, missing] = [
-    units.filter((unit) => unit.impossible),
-    ...["held", "silent"].map((wanted) => units.filter(({ state }) => state === wanted)),
-  ] as [ListedUnit[], ListedUnit[], ListedUnit[]];
+  const impossible = units.filter((unit) => unit.impossible);
+  const review = units.filter(({ state }) => state === "held");
+  const missing = units.filter(({ state }) => state === "silent");
   return (
     <>
       <h1>{words.openTitle}</h1>

@@ -123,7 +123,7 @@ function Published({ precinct, sheet, totals }: { precinct: Precinct; sheet: Pre
   const rules = parseRules(sheet.rules);
   const signed = sheet.notes.find(({ leaf }) => leaf === sheet.figures_leaf)?.text ?? "";
   const figures = sheetFrom(rules, sheet.size, tiesIn(signed), (cell) => sheet.numbers[nameOf(cell)] ?? 0);
-  const alignments = rules.award === null ? null : alignmentsOf(rules, rules.award, figures);
+  const award = rules.award && { rules: rules.award, sheet: alignmentsOf(rules, rules.award, figures) };
   const room = rules.form.room
     .filter(({ name }) => name !== "")
     .map(({ id, name }) => `${label(name)}: ${count(sheet.numbers[id] ?? 0)}.`);
@@ -137,9 +137,7 @@ function Published({ precinct, sheet, totals }: { precinct: Precinct; sheet: Pre
   return (
     <>
       <p>
-        {rules.award !== null &&
-          alignments !== null &&
-          `${words.signedInAndElects(count(alignments.attendees), count(toElect(rules.award, alignments)))} `}
+        {award && `${words.signedInAndElects(count(award.sheet.attendees), count(toElect(award.rules, award.sheet)))} `}
         {room.join(" ")}
       </p>
       {hasContests(rules) && checks}
@@ -160,9 +158,7 @@ function Published({ precinct, sheet, totals }: { precinct: Precinct; sheet: Pre
       ))}
       {isAgainstChance(rules, figures) && <p class="again">! {words.againstChance}</p>}
       {!hasContests(rules) && checks}
-      {rules.award !== null && alignments !== null && (
-        <Award rules={rules.award} groups={rules.groups} sheet={alignments} />
-      )}
+      {award && <Award {...award} groups={rules.groups} />}
       {precinct.scans.map(({ original, copy }) => (
         <figure key={copy} class="scan">
           <a href={`/v1/scans/${hexOf(copy)}`}>
@@ -193,6 +189,7 @@ function Figures({ rules, sheet, totals }: { rules: Rules; sheet: PrecinctSheet;
   const hasFigures = (id: string): boolean =>
     form.columns.some((column) => number(id, column.id) > 0 || earlier(id, column.id) !== undefined);
   const rows = groups.filter(({ id }) => contest !== null || hasFigures(id));
+  const hasErrors = sheet.findings.some(({ code }) => code.startsWith("E_"));
   const isQuestion = groups.some(({ id }) => sheet.answers?.includes(wholeGroup(rules, id)));
   return (
     <section class="scroll" tabIndex={0} aria-label={contest?.name ?? words.sheet}>
@@ -221,10 +218,7 @@ function Figures({ rules, sheet, totals }: { rules: Rules; sheet: PrecinctSheet;
               </th>
               {form.columns.map(({ id: column }) => {
                 const byRules = award?.reads.delegates.includes(column) === true ? sheet.by_rules[id] : undefined;
-                const differs =
-                  byRules !== undefined &&
-                  byRules !== number(id, column) &&
-                  sheet.findings.some(({ code }) => code.startsWith("E_"));
+                const differs = hasErrors && byRules !== undefined && byRules !== number(id, column);
                 const was = earlier(id, column);
                 return (
                   <td key={column} class={differs ? "differs" : ""}>
@@ -260,11 +254,8 @@ function Award({ rules, groups, sheet }: { rules: AwardRules; groups: readonly G
       ...aloud,
       needed: (share, people, _exact, needed) => words.needs(needed, share, people),
       rounded: (name, people, _elect, share, to, why) => {
-        rows.push({
-          name,
-          people,
-          share: (why === "at least" ? words.raisedTo : words.roundedTo)(decimals(share), to),
-        });
+        const say = why === "at least" ? words.raisedTo : words.roundedTo;
+        rows.push({ name, people, share: say(decimals(share), to) });
         return TABLE;
       },
       reduced: (name, _part, _below, to) => words.givesOneUp(name, to),
@@ -277,10 +268,7 @@ function Award({ rules, groups, sheet }: { rules: AwardRules; groups: readonly G
       <summary>{words.workedAward}</summary>
       {[...new Set(steps)].map((step) =>
         step !== TABLE ? (
-          <p key={step}>
-            {step.charAt(0).toUpperCase()}
-            {step.slice(1)}.
-          </p>
+          <p key={step}>{`${step.charAt(0).toUpperCase()}${step.slice(1)}.`}</p>
         ) : (
           <table key={step}>
             <TableHead titles={[words.candidate, words.people, words.shareOfDelegates]} />
@@ -302,16 +290,11 @@ function Award({ rules, groups, sheet }: { rules: AwardRules; groups: readonly G
 
 /** The findings, and the reviews that have accepted them. */
 function Checks({ rules, sheet: { findings, notes } }: { rules: Rules; sheet: PrecinctSheet }) {
-  const noteAt = (leaf: number | null): PrecinctSheet["notes"][number] | undefined =>
-    notes.find((note) => note.leaf === leaf);
-  const lineOf = (text: string | undefined, word: string): string => valueIn(text ?? "", word) ?? "";
   const sentenceOf = ({ code, groups }: (typeof findings)[number]): string => {
     const candidates = rules.groups.filter(({ id }) => groups.includes(id));
     const rows = candidates.length > 0 ? candidates.map(({ id }) => id) : groups;
-    const names = rows
-      .flatMap((row) => rowName(rules, row) ?? [])
-      .map(label)
-      .join(", ");
+    const named = rows.flatMap((row) => rowName(rules, row) ?? []);
+    const names = named.map(label).join(", ");
     return `${names === "" ? "" : `${names}: `}${meanings[code] ?? code}`;
   };
   const isOpen = ({ open, settled_by: by }: (typeof findings)[number]): boolean => open && by === null;
@@ -319,9 +302,10 @@ function Checks({ rules, sheet: { findings, notes } }: { rules: Rules; sheet: Pr
   const found = findings
     .filter((finding) => !isOpen(finding))
     .map((finding): [string, string] => {
-      const review = noteAt(finding.settled_by);
       if (finding.settled_by === null) return [sentenceOf(finding), "notes"];
-      return [`✓ ${words.accepted(review?.signers ?? 1, sentenceOf(finding), lineOf(review?.text, "reason"))}`, "done"];
+      const review = notes.find(({ leaf }) => leaf === finding.settled_by);
+      const reason = valueIn(review?.text ?? "", "reason") ?? "";
+      return [`✓ ${words.accepted(review?.signers ?? 1, sentenceOf(finding), reason)}`, "done"];
     });
   return (
     <>

@@ -122,7 +122,8 @@ function Table({ totals, area, set, hasNational }: { totals: Totals; area: Area;
   const shown = Math.max(LEADERS, rowsOfSeats(area.outcome ?? undefined));
   const others = rows.length > shown + 1 ? rows.slice(shown) : [];
   const most = Math.max(1, outcome?.threshold?.votes ?? 0, ...rows.map(({ value }) => value));
-  const added = (number: (row: Row) => number): number => others.reduce((all, row) => all + number(row), 0);
+  const added = (column: "value" | "national"): number => others.reduce((all, row) => all + row[column], 0);
+  const printedShare = ({ share }: Row) => (share === "" || (area === totals.whole && set.at === 0) ? share : null);
   const sum = outcome?.threshold?.base ?? sumForShares(rows);
   const figures = (value: number, national: number, printed?: string | null) => (
     <>
@@ -157,11 +158,7 @@ function Table({ totals, area, set, hasNational }: { totals: Totals; area: Area;
               <i class={colourOf(row)} style={{ width: `${(96 * row.value) / most}%` }} />
               <ThresholdMark outcome={outcome} id={row.id} at={at} full={most / 0.96} />
             </th>
-            {figures(
-              row.value,
-              row.national,
-              row.share === "" || (area === totals.whole && set.at === 0) ? row.share : null,
-            )}
+            {figures(row.value, row.national, printedShare(row))}
           </tr>
         ))}
         {others.length > 0 && (
@@ -171,11 +168,7 @@ function Table({ totals, area, set, hasNational }: { totals: Totals; area: Area;
                 {isOpen ? words.fewer : words.otherCandidates(others.length)}
               </button>
             </th>
-            {!isOpen &&
-              figures(
-                added(({ value }) => value),
-                added(({ national }) => national),
-              )}
+            {!isOpen && figures(added("value"), added("national"))}
           </tr>
         )}
       </tbody>

@@ -4,14 +4,10 @@
 const SPOKEN_BESIDE = ["county", "precinct", "condado", "precinto"];
 
 /** Runs of letters and runs of digits, without accents and leading zeros. */
-const wordsIn = (text: string): string[] =>
-  (
-    text
-      .normalize("NFD")
-      .replace(/\p{M}/gu, "")
-      .toLowerCase()
-      .match(/\p{L}+|\d+/gu) ?? []
-  ).map((word) => word.replace(/^0+(?=\d)/, ""));
+function wordsIn(text: string): string[] {
+  const plain = text.normalize("NFD").replace(/\p{M}/gu, "").toLowerCase();
+  return (plain.match(/\p{L}+|\d+/gu) ?? []).map((word) => word.replace(/^0+(?=\d)/, ""));
+}
 
 /** The places whose text has every word. Those with the very words come first: Polk 4 before Polk 41. */
 export function searchFor<Place>(typed: string, places: readonly Place[], textOf: (place: Place) => string): Place[] {

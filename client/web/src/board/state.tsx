@@ -22,20 +22,18 @@ export function State({ totals, live, lags }: { totals: Totals; live: Live; lags
         {(ARCHIVED_AT === null ? words.updated : words.archived)(time(at), day(at))}
         {isPolling && !isOld && ` · ${words.ago(seconds)}`}
       </span>
-      {isOld && (
-        <strong class="old" role="status">
-          ! {words.old(seconds)}
-        </strong>
-      )}
+      {isOld && <Outdated text={words.old(seconds)} />}
       {recovered !== null && <span>{words.recovered(time(recovered), day(recovered))}</span>}
-      {lags.includes("missing") && (
-        <strong class="old" role="status">
-          ! {words.partMissing}
-        </strong>
-      )}
+      {lags.includes("missing") && <Outdated text={words.partMissing} />}
     </p>
   );
 }
+
+const Outdated = ({ text }: { text: string }) => (
+  <strong class="old" role="status">
+    ! {text}
+  </strong>
+);
 
 function tagOf(totals: Totals, isOld: boolean): string {
   const { official = "unofficial", withheld } = totals;
@@ -59,18 +57,14 @@ export function Holds({ holds }: { holds: Totals["withheld"] }) {
   const others = holds.filter((hold) => !ofStop.includes(hold) && hold.units > 0);
   const stopped = ofStop.reduce((sum, { units }) => sum + units, 0);
   const shown = stop === undefined ? others : [{ ...stop, units: stopped }, ...others];
-  return (
-    <>
-      {shown.map(({ scope, name, reason, units }) => (
-        <p key={scope} class="hold">
-          <b>{words.withheld(name, units)}</b>{" "}
-          {reason && (
-            <>
-              {words.theirReason} <q>{reason}</q>
-            </>
-          )}
-        </p>
-      ))}
-    </>
-  );
+  return shown.map(({ scope, name, reason, units }) => (
+    <p key={scope} class="hold">
+      <b>{words.withheld(name, units)}</b>{" "}
+      {reason && (
+        <>
+          {words.theirReason} <q>{reason}</q>
+        </>
+      )}
+    </p>
+  ));
 }

@@ -5,11 +5,12 @@ import { askAnyNode } from "../shared/anywhere.ts";
 import type { Rules } from "../shared/caucus/rules.ts";
 import { List, TableHead } from "../shared/elements.tsx";
 import { Says } from "../shared/frame.tsx";
+import type { Totals } from "../shared/results/documents.ts";
 import { delegateCount, delegatesBeingChecked } from "../shared/results/numbers.ts";
 import { label } from "../shared/words/labels.ts";
 import { outcomeWords } from "../shared/words/outcome.ts";
 import { rowsHeading } from "../shared/words/report/index.ts";
-import type { Certification, GroupTotals, PageTotals } from "./certified.ts";
+import type { Certification, GroupTotals } from "./certified.ts";
 import { fourDecimals, grouped, rowsOf, statusOf, totalsIn } from "./certified.ts";
 import { ByContest } from "./contests.tsx";
 import { rulesAt } from "./election.ts";
@@ -38,8 +39,8 @@ export function Certified({ keys, totals, index }: Certification): JSX.Element {
 }
 
 /** A node's totals of one contest, or of the whole election. Undefined while it is asked, and null if no node answers. */
-function useTotals(contest?: string): PageTotals | null | undefined {
-  const [now, setNow] = useState<PageTotals | null>();
+function useTotals(contest?: string): Totals | null | undefined {
+  const [now, setNow] = useState<Totals | null>();
   useEffect(() => {
     const totals = askAnyNode(`/v1/page/totals${contest ? `?contest=${contest}` : ""}`, { cache: "no-cache" });
     void totals.then((answer) => (answer.ok ? answer.json() : null)).then(setNow, () => setNow(null));

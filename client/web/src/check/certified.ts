@@ -2,10 +2,10 @@
 import { fromHash, hex } from "../../../verifier/src/bytes.ts";
 import { type Leaf, parseEntry } from "../../../verifier/src/leaf.ts";
 import type { Receipt } from "../../../verifier/src/receipt.ts";
-import type { components } from "../schema.d.ts";
 import { partGroup } from "../shared/caucus/contests.ts";
 import type { Rules } from "../shared/caucus/rules.ts";
 import { certifiedHashIn } from "../shared/lines.ts";
+import type { Totals } from "../shared/results/documents.ts";
 
 export interface Certification {
   /** The names of the keys that signed it. */
@@ -31,13 +31,11 @@ export function certificationIn({ entry, index }: Receipt, leaf: Leaf | null): C
   return { keys: (parseEntry(entry).note?.signatures ?? []).map(({ name }) => name), totals: hex(hash), index };
 }
 
-export type PageTotals = components["schemas"]["PageTotals"];
-
 /**
  * What has become of the certification in this leaf, by a node's totals. `now` is null if no node has answered. A node
  * that does not have the certification yet cannot tell either.
  */
-export function statusOf(index: bigint, now: PageTotals | null): string {
+export function statusOf(index: bigint, now: Totals | null): string {
   const newest = now?.certified?.leaf ?? now?.revoked_certification;
   if (now === null || newest == null || newest < index) return "unchecked";
   if (newest > index) return "replaced";

@@ -14,20 +14,16 @@ interface Props {
 
 /** Calls `children` for each contest, in the order of the paper. Without contests there is one call and no heading. */
 export function ByContest({ rules, rows, as: Heading, children }: Props) {
-  return (
-    <>
-      {partsOf(ofRows(rules, rows)).map((part) =>
-        part.contest === null ? (
-          children(part)
-        ) : (
-          <section key={part.contest.id}>
-            <Heading class="contest" translate={false}>
-              {part.contest.name}
-            </Heading>
-            {children(part)}
-          </section>
-        ),
-      )}
-    </>
+  return partsOf(ofRows(rules, rows)).map((part) =>
+    part.contest === null ? (
+      children(part)
+    ) : (
+      <section key={part.contest.id}>
+        <Heading class="contest" translate={false}>
+          {part.contest.name}
+        </Heading>
+        {children(part)}
+      </section>
+    ),
   );
 }

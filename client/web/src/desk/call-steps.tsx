@@ -46,6 +46,7 @@ export function Greeting({ current, answered, isFirst, hasSent = false }: Greeti
   const firstReason = isUnasked && chair?.reported === false ? say.reminderReason : say.howHelp;
   const withoutNumber = asked.length > 0 ? say.replyInWriting : say.noNumber;
   const isNeedless = isFirst && isUnasked && chair?.reported === true;
+  const label = isFirst || hasSent ? say.hasFigures : say.hasAnswered;
   return (
     <>
       {isNeedless ? (
@@ -54,9 +55,7 @@ export function Greeting({ current, answered, isFirst, hasSent = false }: Greeti
         <Dial item={current.item} reason={isFirst ? firstReason : secondReason} withoutNumber={withoutNumber} />
       )}
       <div class="row">
-        <button class={isNeedless ? "second" : ""} type="button" data-next="" onClick={answered}>
-          {isFirst || hasSent ? say.hasFigures : say.hasAnswered}
-        </button>
+        <Button class={isNeedless ? "second" : ""} text={label} data-next="" onClick={answered} />
         <CallLater current={current} kind="second" />
       </div>
     </>

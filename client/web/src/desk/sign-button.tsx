@@ -34,6 +34,15 @@ export function SignButton({ sign, disabled = false, kind = "", children }: Prop
   );
 }
 
+/** The points that a person has confirmed before a signature. A tick counts for every point with the same key. */
+export function useTicks<Point>(keyOf: (point: Point) => string) {
+  const [keys, setKeys] = useState<readonly string[]>([]);
+  const isTicked = (point: Point): boolean => keys.includes(keyOf(point));
+  const toggle = (point: Point): void =>
+    setKeys(isTicked(point) ? keys.filter((key) => key !== keyOf(point)) : [...keys, keyOf(point)]);
+  return { isTicked, toggle };
+}
+
 /** The text that a person reads before a signature. It gets the focus instead of the button, which is one Tab further. */
 export const BeforeSigning = ({ children }: { children: ComponentChildren }) => (
   <div class="say" tabIndex={-1} data-next="">

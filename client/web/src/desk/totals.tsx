@@ -53,7 +53,6 @@ function equationOf(part: Rules, sheet: Sheet, column: string): [string[], numbe
   return [own, total(part, sheet, other)];
 }
 
-/** The heading of a row of totals. */
 export function totalsTitle(part: Rules, [first]: readonly Total[]): string {
   const singles = part.form.room.filter(({ id }) => first?.singles.includes(id));
   return singles.length === 0 ? say.sum : ofReview.totalWith(singles.map(titleOf).join(" + "));
@@ -66,8 +65,8 @@ interface Props {
 }
 
 /** A total that is too small is only wrong if it is marked, because its column may be unfinished. */
-export function TotalCells({ part, totals, marked }: Props): JSX.Element {
-  const cells = totals.map(({ columns, sum, expected }) => {
+export function TotalCells({ part, totals, marked }: Props): JSX.Element[] {
+  return totals.map(({ columns, sum, expected }) => {
     const isMarked = columns.some((column) => marked.includes(totalName(part, column)));
     const isKnown = expected !== null && expected + sum > 0;
     const isWrong = isMarked || (isKnown && sum > expected);
@@ -79,5 +78,4 @@ export function TotalCells({ part, totals, marked }: Props): JSX.Element {
       </td>
     );
   });
-  return <>{cells}</>;
 }

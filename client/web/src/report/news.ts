@@ -50,14 +50,10 @@ export function useNews(unit: string | null, readsRecords: boolean, on: readonly
     document.dispatchEvent(new Event(TICK));
   };
   useRepeated(tick, ASKS_MS, [unit, ...on]);
-  useEffect(() => {
-    const wake = (): void => {
-      known.traced = "";
-      tryLook();
-    };
-    document.addEventListener("visibilitychange", wake);
-    return () => document.removeEventListener("visibilitychange", wake);
-  }, [unit]);
+  useEvent("visibilitychange", () => {
+    known.traced = "";
+    tryLook();
+  });
   return trace?.result.unit === unit ? trace : null;
 }
 
@@ -68,7 +64,6 @@ function useEvent(name: string, listener: () => void): void {
   });
 }
 
-/** Calls `read` when there is news. */
 export const useOnNews = (read: () => void): void => useEvent(NEWS, read);
 
 /** Calls `read` at once, when a value of `on` changes, when there is news, and when its last answer is old. */

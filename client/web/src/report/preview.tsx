@@ -50,6 +50,7 @@ export function Preview({ pages, send, discard }: Props) {
   const codes = pages.flatMap(codesOn);
   const [missing] = missingPages(codes);
   const hasWarning = missing !== undefined || pages.flatMap(warningsOf).length > 0;
+  const label = hasWarning ? say.sendAnyway : say.sendPhotograph;
   return (
     <>
       {pages.map((page, at) => (
@@ -61,9 +62,7 @@ export function Preview({ pages, send, discard }: Props) {
         <strong>{say.lookAtPhotograph(pages.length)}</strong>
       </p>
       <div class="row">
-        <button class={hasWarning ? "second" : ""} type="button" onClick={() => send(missing)}>
-          {hasWarning ? say.sendAnyway : say.sendPhotograph}
-        </button>
+        <Button class={hasWarning ? "second" : ""} text={label} onClick={() => send(missing)} />
         <Button class="plain" text={say.discardPhotograph} onClick={discard} />
       </div>
     </>

@@ -1,7 +1,7 @@
 /** Forms with which a chair asks for a call or sends a question. What she types stays until headquarters has it. */
 import type { JSX } from "preact";
 import { useEffect, useRef } from "preact/hooks";
-import { Button, submitting } from "../shared/elements.tsx";
+import { Button, submitting, TextField } from "../shared/elements.tsx";
 import { Says } from "../shared/frame.tsx";
 import { useRepeated } from "../shared/repeated.ts";
 import { words } from "../shared/words/report/index.ts";
@@ -81,6 +81,7 @@ function Queued({ call, line }: { call: Call; line: Line }): JSX.Element {
 
 function CallForm({ line: { wishes } }: { line: Line }): JSX.Element {
   const { phone, caller } = wishes.typed;
+  const setCaller = (text: string): void => wishes.type({ caller: text });
   return (
     <form onSubmit={submitting(() => wishes.send({ call: { phone, caller } }))}>
       {navigator.onLine && <p>{say.pageIsFaster}</p>}
@@ -95,16 +96,7 @@ function CallForm({ line: { wishes } }: { line: Line }): JSX.Element {
           onInput={({ currentTarget }) => wishes.type({ phone: currentTarget.value })}
         />
       </p>
-      <p>
-        <label for="caller">{say.callerName}</label>
-        <input
-          id="caller"
-          required
-          autocomplete="name"
-          value={caller}
-          onInput={({ currentTarget }) => wishes.type({ caller: currentTarget.value })}
-        />
-      </p>
+      <TextField id="caller" label={say.callerName} required autocomplete="name" value={caller} change={setCaller} />
       <button type="submit">{say.callMe}</button>
     </form>
   );

@@ -65,6 +65,7 @@ interface Field {
   maxLength?: number;
   required?: boolean;
   inputmode?: "tel";
+  autocomplete?: "name";
   value: string;
   change: (text: string) => void;
   /** Whether it takes the focus. */
@@ -77,9 +78,9 @@ export function TextField({ label, change, isNext = false, ...input }: Field) {
     <p>
       <label for={input.id}>{label}</label>
       <input
+        autocomplete="off"
         {...input}
         data-next={isNext ? "" : undefined}
-        autocomplete="off"
         onInput={({ currentTarget }) => change(currentTarget.value)}
       />
     </p>

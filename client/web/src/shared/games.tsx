@@ -1,16 +1,11 @@
 /** The games of chance that a sheet records. */
-import type { JSX } from "preact";
 import type { Rules, Tie } from "./caucus/rules.ts";
 import { rowTitle } from "./titles.ts";
 import { words } from "./words/report/index.ts";
 
-export const Games = ({ rules, ties }: { rules: Rules; ties: readonly Tie[] }): JSX.Element => (
-  <>
-    {ties.map(({ kind, settledFor, by }) => (
-      <p key={settledFor}>
-        {words.report.tieAsks[kind]} <strong translate={false}>{rowTitle(rules, settledFor)}</strong> (
-        {words.report[by]})
-      </p>
-    ))}
-  </>
-);
+export const Games = ({ rules, ties }: { rules: Rules; ties: readonly Tie[] }) =>
+  ties.map(({ kind, settledFor, by }) => (
+    <p key={settledFor}>
+      {words.report.tieAsks[kind]} <strong translate={false}>{rowTitle(rules, settledFor)}</strong> ({words.report[by]})
+    </p>
+  ));

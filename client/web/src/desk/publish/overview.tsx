@@ -148,6 +148,7 @@ function Request({ proposed, isNext, publisher }: { proposed: Proposed; isNext: 
   const isOwn = first.number === publisher.desk.me?.number;
   const hasLapsed = stopIn(effect) !== undefined;
   const what = sentenceOf(act.kind, name, hasLapsed ? null : effect);
+  const label = hasLapsed ? say.seeWhy : isOwn ? say.seeOwn : say.seeEffect;
   return (
     <div class={isOwn && !hasLapsed ? "signature-request wait" : "signature-request again"}>
       <p>
@@ -162,9 +163,7 @@ function Request({ proposed, isNext, publisher }: { proposed: Proposed; isNext: 
         )}
         {isOwn && !hasLapsed && ` · ${say.secondSigns}`}
       </p>
-      <button class={isNext ? "" : "second"} type="button" onClick={() => publisher.open(proposed)}>
-        {hasLapsed ? say.seeWhy : isOwn ? say.seeOwn : say.seeEffect}
-      </button>
+      <Button class={isNext ? "" : "second"} text={label} onClick={() => publisher.open(proposed)} />
     </div>
   );
 }

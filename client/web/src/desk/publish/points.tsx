@@ -1,9 +1,9 @@
 /** What stands between the figures and the button: the notes, and a box for each warning that needs one. */
 import type { ComponentChildren } from "preact";
-import { useState } from "preact/hooks";
 import type { Totals } from "../../shared/results/documents.ts";
-import type { Effect } from "../act-effect.ts";
+import type { Effect, Warning } from "../act-effect.ts";
 import { needsConfirming } from "../act-warnings/sentence.ts";
+import { useTicks } from "../sign-button.tsx";
 import type { Kind } from "./act.ts";
 import { warningIn } from "./effect.tsx";
 import { UnitList } from "./unit-list.tsx";
@@ -23,14 +23,11 @@ export function usePoints(
   figures: Totals | null,
   isSigned = false,
 ): Points {
-  const [ticked, setTicked] = useState<readonly string[]>([]);
+  // Counts change while reports arrive, so a tick is for the code.
+  const { isTicked, toggle } = useTicks(({ code }: Warning) => `${code} ${text}`);
   if (effect === null || figures === null) return { points: null, isConfirmed: false };
   const { warnings } = effect;
-  // Counts change while reports arrive, so a tick is for the code.
-  const keyOf = ({ code }: { code: string }): string => `${code} ${text}`;
   const toConfirm = isSigned ? [] : warnings.filter(needsConfirming);
-  const toggle = (key: string): void =>
-    setTicked(ticked.includes(key) ? ticked.filter((one) => one !== key) : [...ticked, key]);
   const points = (
     <>
       {toConfirm.length > 0 && (
@@ -39,11 +36,7 @@ export function usePoints(
           {toConfirm.map((warning) => (
             <div key={warning.code} class="again">
               <label>
-                <input
-                  type="checkbox"
-                  checked={ticked.includes(keyOf(warning))}
-                  onChange={() => toggle(keyOf(warning))}
-                />
+                <input type="checkbox" checked={isTicked(warning)} onChange={() => toggle(warning)} />
                 {warningIn(warning, effect)}
               </label>
               <UnitList warning={warning} />
@@ -57,5 +50,5 @@ export function usePoints(
       {(kind === "close" || kind === "certify") && <p class="soft">{say.consequence[kind]}</p>}
     </>
   );
-  return { points, isConfirmed: toConfirm.every((warning) => ticked.includes(keyOf(warning))) };
+  return { points, isConfirmed: toConfirm.every(isTicked) };
 }

@@ -33,7 +33,6 @@ export interface Publisher extends AtDesk {
   now: Totals;
   proposals: readonly Proposed[];
   open: (page: Page) => void;
-  /** Returns to the overview. */
   leave: () => void;
   /** Returns to the overview, which says that these notes are recorded. */
   tell: (done: string, notes: readonly string[]) => Promise<void>;

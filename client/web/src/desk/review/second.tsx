@@ -44,6 +44,7 @@ export function Second({ reviewed, note }: { reviewed: Reviewed; note: string })
     setWhy(undefined);
     told(outcome);
   };
+  const takeBack = (): void => void disagree(say.takenBackReason, ofReview.returned);
   // An item with a signature cannot be ended, so it is returned and taken again first.
   const close = async (): Promise<void> => {
     const seen = (await reject(say.overtakenReason)) ? await does({ review: { unit: place.unit } }) : null;
@@ -81,9 +82,7 @@ export function Second({ reviewed, note }: { reviewed: Reviewed; note: string })
       {item.read ? (
         <div class="row">
           <p>{say.waitsForReviewer}</p>
-          <button class="second" type="button" onClick={() => void disagree(say.takenBackReason, ofReview.returned)}>
-            {say.takeBack}
-          </button>
+          <Button class="second" text={say.takeBack} onClick={takeBack} />
         </div>
       ) : why === null ? (
         <Signing

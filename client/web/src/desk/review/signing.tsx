@@ -1,6 +1,5 @@
 /** The page of a reviewer's signature: the figures, the reason, the effect on the totals, each point to confirm, then the button. */
 import type { ComponentChildren, JSX } from "preact";
-import { useState } from "preact/hooks";
 import type { Rules } from "../../shared/caucus/rules.ts";
 import { List } from "../../shared/elements.tsx";
 import { Says, Warnings } from "../../shared/frame.tsx";
@@ -11,7 +10,7 @@ import { label as translated } from "../../shared/words/labels.ts";
 import { type Effect, stopIn } from "../act-effect.ts";
 import { needsConfirming, sentenceOf } from "../act-warnings/sentence.ts";
 import { changesOf } from "../figures.ts";
-import { SignButton } from "../sign-button.tsx";
+import { SignButton, useTicks } from "../sign-button.tsx";
 import { say } from "../words.ts";
 import type { SheetRecord } from "./records.ts";
 import { type Checked, type Figures, headingOf, type Reviewed } from "./reviewed.ts";
@@ -73,13 +72,7 @@ export function Signing(props: Props): JSX.Element {
   const findings = [...own, ...(effect?.refusal === "" ? warnings.filter(needsConfirming).map(sentenceOf) : [])];
   // A confirmation is for these very figures: any change asks again.
   const figures = changes.map(({ name, is }) => `${name} ${is}`).join();
-  const [confirmed, setConfirmed] = useState<readonly string[]>([]);
-  const keyOf = (finding: string): string => `${figures}\n${finding}`;
-  const isConfirmed = (finding: string): boolean => confirmed.includes(keyOf(finding));
-  const toggle = (finding: string): void =>
-    setConfirmed(
-      isConfirmed(finding) ? confirmed.filter((key) => key !== keyOf(finding)) : [...confirmed, keyOf(finding)],
-    );
+  const { isTicked, toggle } = useTicks((finding: string) => `${figures}\n${finding}`);
   const canSign = refusal === null && effect?.refusal === "" && stopIn(effect) === undefined;
   return (
     <>
@@ -92,14 +85,14 @@ export function Signing(props: Props): JSX.Element {
           {own.length > 0 && <small>{ofReview.countAnyway}</small>}
           {findings.map((finding) => (
             <label key={finding} class="tick again">
-              <input type="checkbox" checked={isConfirmed(finding)} onChange={() => toggle(finding)} />
+              <input type="checkbox" checked={isTicked(finding)} onChange={() => toggle(finding)} />
               {finding}
             </label>
           ))}
         </fieldset>
       )}
       <div class="row">
-        <SignButton sign={() => effect !== null && sign(effect)} disabled={!canSign || !findings.every(isConfirmed)}>
+        <SignButton sign={() => effect !== null && sign(effect)} disabled={!canSign || !findings.every(isTicked)}>
           {label}
         </SignButton>
         {other}

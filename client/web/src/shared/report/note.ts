@@ -98,7 +98,6 @@ export const textOf = <Kind extends keyof SignedTexts>(head: Kind, says: SignedT
 
 export const signed = async (text: string, key: Pick<Held, "name" | "id" | "key">): Promise<string> => `${text}\n${await lineOf(key, text)}\n`;
 
-/** The signature line for a text. */
 export async function lineOf(held: Pick<Held, "name" | "id" | "key">, signed: string): Promise<string> {
   return `\u2014 ${held.name} ${base64(concat(held.id, await signatureOf(held, utf8(signed))))}`;
 }

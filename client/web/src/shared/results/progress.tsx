@@ -7,7 +7,6 @@ import { count } from "./numbers.ts";
 
 interface Props {
   progress: Progress;
-  hasLinks?: boolean;
   /** Under embargo the first line counts the reported precincts, not the published ones. */
   isEmbargoed?: boolean | undefined;
   /** False if the headline already is the first line. */
@@ -18,7 +17,7 @@ interface Props {
 export const precinctsShown = (published: number, all: number, isPartial: boolean): string =>
   (isPartial ? words.precinctsPublished : words.precinctsIn)(count(published), count(all));
 
-export function ProgressBar({ progress, hasLinks = true, isEmbargoed = false, hasCount = true }: Props) {
+export function ProgressBar({ progress, isEmbargoed = false, hasCount = true }: Props) {
   const all = [
     ["verified", progress.confirmed],
     ["received", progress.reported_once],
@@ -53,7 +52,7 @@ export function ProgressBar({ progress, hasLinks = true, isEmbargoed = false, ha
           return (
             <li key={state}>
               <i class={`dot ${state}`} />
-              {hasLinks && (state === "held" || state === "silent") ? <a href={OPEN}>{text}</a> : text}
+              {state === "held" || state === "silent" ? <a href={OPEN}>{text}</a> : text}
             </li>
           );
         })}
