@@ -21,6 +21,7 @@ use clap::{ArgMatches, CommandFactory as _, FromArgMatches as _, Parser, Subcomm
 
 use administrator::debug::DebugCommand;
 use administrator::pages::PagesCommand;
+use shared::container::IMAGE_VARIABLE;
 use shared::{ActCommand, CliError, CliResult, Exit, OrFail, Output, Progress};
 
 /// Send and verify reports, read results, and run the cluster of a caucus night.
@@ -47,7 +48,6 @@ struct Cli {
     offers_local: bool,
 }
 
-/// The longest line of a help text.
 const HELP_WIDTH: usize = 100;
 
 const HELP_AFTER: &str = "\
@@ -187,7 +187,17 @@ pub fn run(arguments: impl IntoIterator<Item = OsString>) -> ExitCode {
 const LOCAL_ADVICE: &str = "if no majority of the nodes answers, add --local to read one node's figures, which may be behind";
 
 fn command() -> clap::Command {
-    shared::expected_election::add_fingerprint_flag(Cli::command())
+    let command = shared::expected_election::add_fingerprint_flag(Cli::command());
+    hide_env_values(command)
+}
+
+/// The help names each variable without its value. Only the one that the organiser's image sets shows it.
+fn hide_env_values(command: clap::Command) -> clap::Command {
+    let hide = |argument: clap::Arg| {
+        let is_hidden = argument.get_env().is_some_and(|it| it != IMAGE_VARIABLE);
+        argument.hide_env_values(is_hidden)
+    };
+    command.mut_args(hide).mut_subcommands(hide_env_values)
 }
 
 /// Parses the command line. The help is laid out only if clap has something to print.
@@ -219,9 +229,7 @@ fn print_usage(error: &clap::Error, json: bool) -> ExitCode {
         let what = first_line.trim_start_matches("error: ");
         let output = Output {
             json,
-            quiet: true,
-            hides_progress: true,
-            is_nested_command: false,
+            ..Output::default()
         };
         output.print_failure(&CliError::usage(what).advise("see `tally --help`"));
         Exit::Usage.into()

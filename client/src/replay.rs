@@ -49,7 +49,6 @@ pub enum Error {
     /// The leaves do not lead to the state that was recorded with them.
     #[error("recompute the state from its leaves")]
     Replay(#[from] ledger::ReplayError),
-    /// A key file is missing or damaged.
     #[error("{}: {}", .0.what, .0.why.join(": "))]
     Key(cluster_client::CliError),
 }

@@ -22,22 +22,15 @@ from urllib.parse import quote
 
 Component = dict[str, Any]
 
-# The C libraries that crates compile: name, licence, and the header with the version, unless the crate's version ends
-# with it.
+# The C libraries that crates compile: repository with the prefix of its tags, vendor and product in the names of CPE,
+# licence, and the header with the version, unless the crate's version ends with it. Scanners find advisories by the
+# first two.
 C_LIBRARIES = {
-    "aws-lc-sys": ("aws-lc", None, "aws-lc/include/openssl/base.h"),
-    "libmimalloc-sys": ("mimalloc", "MIT", "mimalloc/include/mimalloc.h"),
-    "librocksdb-sys": ("rocksdb", "Apache-2.0 OR GPL-2.0-only", None),
-    "lz4-sys": ("lz4", "BSD-2-Clause", None),
-    "tikv-jemalloc-sys": ("jemalloc", "BSD-2-Clause", None),
-}
-# Scanners find a C library's advisories by its repository, or by its vendor and product in the names of CPE.
-C_SOURCES = {
-    "aws-lc": ("aws/aws-lc", "v", "amazon:aws_libcrypto"),
-    "jemalloc": ("jemalloc/jemalloc", "", "jemalloc:jemalloc"),
-    "lz4": ("lz4/lz4", "v", "lz4_project:lz4"),
-    "mimalloc": ("microsoft/mimalloc", "v", "microsoft:mimalloc"),
-    "rocksdb": ("facebook/rocksdb", "v", "facebook:rocksdb"),
+    "aws-lc-sys": ("aws/aws-lc@v", "amazon:aws_libcrypto", None, "aws-lc/include/openssl/base.h"),
+    "libmimalloc-sys": ("microsoft/mimalloc@v", "microsoft:mimalloc", "MIT", "mimalloc/include/mimalloc.h"),
+    "librocksdb-sys": ("facebook/rocksdb@v", "facebook:rocksdb", "Apache-2.0 OR GPL-2.0-only", None),
+    "lz4-sys": ("lz4/lz4@v", "lz4_project:lz4", "BSD-2-Clause", None),
+    "tikv-jemalloc-sys": ("jemalloc/jemalloc@", "jemalloc:jemalloc", "BSD-2-Clause", None),
 }
 # What this version of mdBook copies into every book.
 MDBOOK_VERSION = "0.5.2"
@@ -104,18 +97,19 @@ def crate_components(crates: list[dict[str, Any]]) -> Iterator[Component]:
         if crate["links"] and name.endswith("-sys"):
             if name not in C_LIBRARIES:
                 sys.exit(f"`{name}` links a C library: add it to C_LIBRARIES in {__file__}")
-            library, own_licence, header = C_LIBRARIES[name]
-            stated = header_version(Path(crate["manifest_path"]).parent / header) if header else version.split("+")[1]
-            yield c_library(library, stated.removeprefix(f"{library}-"), own_licence or licence)
+            yield c_library(crate, licence)
 
 
-def c_library(name: str, version: str, licence: str) -> Component:
-    repository, tag_prefix, product = C_SOURCES[name]
+def c_library(crate: dict[str, Any], crate_licence: str) -> Component:
+    tags, product, licence, header = C_LIBRARIES[crate["name"]]
+    name = re.split("[/@]", tags)[1]
+    stated = header_version(Path(crate["manifest_path"]).parent / header) if header else crate["version"].split("+")[1]
+    version = stated.removeprefix(f"{name}-")
     # jemalloc's version goes on with the commits since its release.
     release = version.split("-", maxsplit=1)[0]
-    purl = f"pkg:github/{repository}@{tag_prefix}{release}"
+    purl = f"pkg:github/{tags}{release}"
     names = {"purl": purl, "bom-ref": purl, "cpe": f"cpe:2.3:a:{product}:{release}:*:*:*:*:*:*:*"}
-    return component("generic", name, version, licence) | names
+    return component("generic", name, version, licence or crate_licence) | names
 
 
 def header_version(header: Path) -> str:

@@ -7,7 +7,7 @@ use std::net::SocketAddr;
 use std::path::{Path, PathBuf};
 use std::time::Duration;
 
-use files::keyfile;
+use files::whole::{Access, write_new};
 use testkit::Program;
 use tests::manual::{self, Step};
 use tests::ports;
@@ -70,9 +70,10 @@ impl Workstation {
             exported: String::new(),
             processes: Vec::new(),
         };
-        keyfile::write_new(
+        write_new(
             &workstation.path("tally-passphrase"),
-            "correct horse battery\n",
+            b"correct horse battery\n",
+            Access::Owner,
         )
         .unwrap();
         std::fs::create_dir_all(workstation.path("root/etc/tally")).unwrap();

@@ -23,7 +23,7 @@ fn wait_for(machine: &Machine, what: &str, script: &str) {
 }
 
 fn node_says_what_it_does(machine: &Machine) {
-    let script = "systemctl status tally-node@n1 | grep 'Status: \"leader; members n1; . of 1 precincts have reported; healthy\"'";
+    let script = "systemctl status tally-node@n1 | grep 'Status: \"leader; members n1; healthy\"'";
     wait_for(machine, "the status line", script);
     machine.run("test -x /usr/lib/tally/builds/installed/tally-node");
 }

@@ -19,6 +19,28 @@ fn promtool_and_amtool_accept_rules_routes_and_dashboards() {
     check.run().exits(0);
 }
 
+/// Every metric that a dashboard or an alert rule names, without the suffixes that a histogram adds.
+fn referenced_metrics() -> BTreeSet<String> {
+    let root = xtask::root();
+    let mut expressions = xtask::dashboards::all_expressions(&root).unwrap();
+    for entry in fs::read_dir(root.join("ops/prometheus/rules")).unwrap() {
+        let path = entry.unwrap().path();
+        if path.extension().is_some_and(|it| it == "yml") {
+            let rules = fs::read_to_string(path).unwrap();
+            let lines = rules.lines().map(str::trim);
+            let found = lines.filter_map(|line| line.strip_prefix("expr:"));
+            expressions.extend(found.map(str::to_owned));
+        }
+    }
+    expressions
+        .join(" ")
+        .split(|c: char| !(c.is_ascii_alphanumeric() || matches!(c, '_' | ':')))
+        // Names with colons come from recording rules, whose own metrics are checked there.
+        .filter(|word| word.starts_with("tally_") || word.starts_with("process_"))
+        .map(|word| word.strip_suffix("_bucket").unwrap_or(word).to_owned())
+        .collect()
+}
+
 /// Every metric in use must come from a node or from one of `tally`'s services.
 #[test]
 fn every_metric_asked_for_exists() {
@@ -49,7 +71,7 @@ fn every_metric_asked_for_exists() {
         );
     }
     let known_metrics: BTreeSet<&str> = written.into_iter().chain(known_metrics).collect();
-    let referenced = xtask::dashboards::referenced_metrics(&root).unwrap();
+    let referenced = referenced_metrics();
     assert!(referenced.len() > 10, "{referenced:?}");
     let missing: Vec<&String> = referenced
         .iter()

@@ -5,7 +5,7 @@ use crate::{assert_passes, script};
 #[test]
 #[ignore = "runs with ./ops/test --only ops"]
 fn cargo_install_gives_programs_with_pages() {
-    assert_passes(&mut script("ops/dev/cargo-install.sh"));
+    assert_passes(&mut script("tests/scripts/cargo-install.sh"));
 }
 
 #[test]

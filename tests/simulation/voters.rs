@@ -9,7 +9,7 @@ use std::time::Duration;
 use proto::members::next_voters;
 use proto::v1::NodeStatus;
 use proto::v1::node_status::Member;
-use replica::{Error, FormerVoter, Replica, ReplicaStatus, Role};
+use replica::{Error, Replica, ReplicaStatus, Role};
 use tlog::TreeSize;
 use tokio::time::sleep;
 
@@ -49,11 +49,7 @@ async fn step(replica: &Replica<SimState>, stage: &SimulationStage) -> Result<()
             .await;
     }
     match next_voters(&node_status(&status), &nodes) {
-        Some(voters) => {
-            replica
-                .change_voters(known_index, voters, FormerVoter::Remove)
-                .await
-        }
+        Some(voters) => replica.change_voters(known_index, voters).await,
         None => Ok(()),
     }
 }

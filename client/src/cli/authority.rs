@@ -176,7 +176,7 @@ pub(crate) struct FetchBundle {
     #[arg(long, value_name = "DIR")]
     from: Option<PathBuf>,
     /// The election's fingerprint as published.
-    #[arg(long, env = "TALLY_FINGERPRINT", value_name = "CODE", value_parser = Fingerprint::parse, hide_env_values = true)]
+    #[arg(long, env = "TALLY_FINGERPRINT", value_name = "CODE", value_parser = Fingerprint::parse)]
     fingerprint: Fingerprint,
     #[command(flatten)]
     network: NetworkFlags,
@@ -247,7 +247,7 @@ impl NewElection {
         if let Some(file) = &self.rules {
             file_io::say_if_normalised(output, file, &input_files::read_rules(file)?.to_string())?;
         }
-        let progress = Progress::for_keys(output, &plan.roster);
+        let progress = Progress::for_precincts(output, "making the keys of", &plan.roster);
         // With a seed the output depends on the command line alone, so --opens replaces the clock.
         let election = match self.seed {
             Some(seed) => setup::make(plan, &mut SeededRandom::new(seed), opens),

@@ -68,7 +68,7 @@ pub(crate) struct Compare {
     #[arg(long, value_name = "REASON", value_parser = signing_session::parse_reason, requires = "key")]
     dispute: Option<StatedReason>,
     /// The observer's secret key, for --dispute.
-    #[arg(long, env = "TALLY_KEY", value_name = "FILE", hide_env_values = true)]
+    #[arg(long, env = "TALLY_KEY", value_name = "FILE")]
     key: Option<PathBuf>,
     /// Show the disputes, but sign and send nothing.
     #[arg(long, requires = "dispute")]

@@ -6,6 +6,7 @@ use std::vec::IntoIter;
 use caucus::{
     Cell, ColumnId, CountyId, FindingCode, Roster, Slot, Unit, UnitId, UnitKind, Worksheet,
 };
+use cluster_client::chair::Report;
 use receipt::leaf::{
     Attest, Channel, ClaimedCell, Decision, Dispute, Enrol, Evidence, Figures, FindingName, Gate,
     KeyPurpose, MediaType, NewCount, Review, Role, Scope, StatedReason, Submission, Void, YesNo,
@@ -93,7 +94,6 @@ impl<'d, 'k> Generator<'d, 'k> {
         self.replayer.record(what, &signers, make_leaf)
     }
 
-    /// The hash of the leaf that was recorded last.
     fn last_hash(&self) -> Result<LeafHash, Error> {
         let last_note = self.replayer.notes().last();
         let hash = last_note.and_then(|it| Some(it.outcome.leaf()?.hash));
@@ -307,15 +307,7 @@ fn figures(worksheet: Worksheet) -> Figures {
 }
 
 pub(super) fn first_report(header: Header, unit: &UnitId, worksheet: Worksheet) -> Submission {
-    Submission {
-        header,
-        unit: unit.clone(),
-        seq: 1,
-        supersedes: None,
-        channel: None,
-        voucher: None,
-        figures: figures(worksheet),
-    }
+    Report::first(unit.clone(), worksheet).with_header(header)
 }
 
 /// The sheet with one more person, who signed in and supported the largest group in both alignments.

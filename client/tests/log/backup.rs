@@ -2,7 +2,7 @@
 
 use std::path::{Path, PathBuf};
 
-use admin::auditor::backup::{Damage, FileRetention, Inventory, ReadError, read, write};
+use admin::auditor::backup::{Damage, Inventory, ReadError, read, write};
 use admin::auditor::log::folder::Folder;
 use admin::auditor::log::folder_bundle;
 use admin::auditor::log::verify::verify;
@@ -40,7 +40,7 @@ pub(crate) fn save(fixture: &Fixture, log: &Path, file: &Path) -> CliResult<Inve
 
 /// Reads a damaged backup. Returns the damaged part and the kind of damage.
 fn damage_of(file: &Path) -> (String, Damage) {
-    match read(file, FileRetention::Discard).unwrap_err() {
+    match read(file, None).unwrap_err() {
         ReadError::Damaged { part, damage } => (part, damage),
         ReadError::Disk(error) => panic!("{error}"),
     }
@@ -51,7 +51,7 @@ fn backup_reads_back_and_its_log_verifies() {
     let fixture = fixture(20);
     let (folder, file, inventory) = log_with_backup(&fixture, 300);
     let copy = Folder::in_memory(&file);
-    let read = read(&file, FileRetention::Write(&copy)).unwrap();
+    let read = read(&file, Some(&copy)).unwrap();
     assert_eq!(read, inventory);
     assert_eq!(read.leaf_count, TreeSize::new(300));
     for item in &inventory.files {
@@ -99,10 +99,7 @@ fn one_that_was_compressed_since_is_what_was_saved() {
         PathBuf::from(format!("{}.gz", file.display()))
     };
     let compressed = gzip(&file);
-    assert_eq!(
-        read(&compressed, FileRetention::Discard).unwrap(),
-        inventory
-    );
+    assert_eq!(read(&compressed, None).unwrap(), inventory);
     // A truncated or changed compressed file is refused as well.
     let original_bytes = std::fs::read(&compressed).unwrap();
     std::fs::write(&file, &original_bytes[..original_bytes.len() / 2]).unwrap();

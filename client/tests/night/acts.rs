@@ -4,7 +4,7 @@
 use std::path::Path;
 use std::sync::{Arc, Mutex};
 
-use files::keyfile;
+use files::whole::{Access, write_new};
 use receipt::Leaf;
 use receipt::leaf::{Channel, Decision, Role, Scope};
 use tlog::SignedNote;
@@ -288,7 +288,8 @@ async fn two_operators_report_for_a_chair_on_the_telephone() {
     submit.extend(["--key", "operator-1.key", "--key", "operator-2.key"]);
     let (exit, error) = stage.tally("box", &submit);
     assert_eq!(exit, 2, "without a voucher: {error}");
-    keyfile::write_new(&stage.path().join("voucher"), &format!("{voucher}\n")).unwrap();
+    let file = stage.path().join("voucher");
+    write_new(&file, format!("{voucher}\n").as_bytes(), Access::Owner).unwrap();
     let from_file = [&submit[..], &["--voucher-file", "voucher"]].concat();
     assert_receipted(&stage.tally("box", &from_file));
     let (note, Leaf::Submission(submission)) = stage.last_note() else {

@@ -25,7 +25,7 @@ use tlog::UnixSeconds;
 use x509_parser::extensions::GeneralName;
 use x509_parser::prelude::{FromDer, X509Certificate};
 
-pub use self::server_chain::{Chain, ChainError, platform_config, platform_config_with};
+pub use self::server_chain::{Chain, ChainError, platform_config};
 
 /// A node certificate is valid for this many days: two years and a quarter, so that one made when
 /// planning begins is still valid on the night. Apple devices reject certificates that are valid for

@@ -209,10 +209,9 @@ async fn fetch_members(
     if members.len() == nodes.len() && nodes.iter().all(is_named) {
         return Ok(members.into_values().collect());
     }
-    let expected = nodes.iter().map(|it| format!("{} ({})", it.id, it.ordinal));
-    let actual = members
-        .values()
-        .map(|it| format!("{} ({})", it.name, it.ordinal));
+    let label = |id: &str, ordinal: u64| format!("{id} ({ordinal})");
+    let expected = nodes.iter().map(|it| label(it.id.as_str(), it.ordinal));
+    let actual = members.values().map(|it| label(&it.name, it.ordinal));
     Err(Error::NodesDiffer(format!(
         "the manifest names {}; the addresses lead to {}",
         expected.collect::<Vec<_>>().join(", "),

@@ -40,7 +40,6 @@ const IMAGE_PART_BYTES: usize = 60 * 1024;
 const DESK_PATH: &str = "/v1/headquarters";
 const ACTS_PATH: &str = "/v1/headquarters/acts";
 
-/// The code with which headquarters refuses malformed input.
 pub const MALFORMED: &str = "malformed";
 
 /// Part of the answer to a request that a node's release does not know. Another node may know it.

@@ -98,7 +98,6 @@ pub enum Error {
     WrongNode(String),
     #[error("waited {} s for {what}", .timeout.as_secs())]
     TimedOut { what: String, timeout: Duration },
-    /// No version replaces this node by this spare after the version in force.
     #[error("no version in the folder replaces `{old_node}` by `{spare}` after version {version}")]
     NoSuccessor {
         old_node: String,
@@ -141,7 +140,6 @@ impl From<Error> for CliError {
     }
 }
 
-/// What a user does after each error.
 fn exit_and_advice(error: &Error) -> (Exit, &str) {
     match error {
         Error::Refused(refusal) => (Exit::Refused, &refusal.advice),

@@ -108,14 +108,10 @@ impl Disk for Directory {
     }
 }
 
-/// The largest file that [`read_input`] reads. Receipts, keys, sheets and rosters are much smaller.
+/// The largest file that a person may name. Receipts, keys, sheets and rosters are much smaller.
 pub const LARGEST_INPUT: u64 = 64 * 1024 * 1024;
 
 /// Reads a file that a person names; `-` is standard input. Returns `None` if it is too large.
-pub fn read_input(path: &Path) -> io::Result<Option<Vec<u8>>> {
-    read_up_to(path, LARGEST_INPUT)
-}
-
 pub fn read_up_to(path: &Path, max_bytes: u64) -> io::Result<Option<Vec<u8>>> {
     let input: Box<dyn io::Read> = if path == Path::new("-") {
         Box::new(io::stdin().lock())

@@ -214,7 +214,6 @@ pub fn finish_files(files: &[Unfinished]) -> CliResult<()> {
         .map_err(|error| write_failure("the files were not written", &error))
 }
 
-/// The failure for a file or folder that was not written.
 pub fn write_error_for(path: &Path) -> impl Fn(io::Error) -> CliError {
     move |error| write_failure(format!("cannot write `{}`", path.display()), &error)
 }

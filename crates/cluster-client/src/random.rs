@@ -16,7 +16,6 @@ pub trait Random {
         bytes
     }
 
-    /// The seed of a key.
     fn seed(&mut self) -> [u8; 32] {
         self.array()
     }

@@ -25,7 +25,6 @@ use std::path::{Path, PathBuf};
 
 use tlog::{Algorithm, CosignerKey, KeyError, SecretKeyError, SignerKey, VerifierKey};
 
-use crate::whole::{self, Access};
 pub use card::{BadCard, CardForm, TypedCard, card_chunks, card_seed, parse_card};
 pub use passphrase::{Passphrase, SYSTEMD_CREDENTIAL, credential_file};
 pub use sealed::{SaltAndIv, is_sealed_pem, open_pem, seal_pem};
@@ -57,11 +56,7 @@ enum Content {
 #[derive(Debug, thiserror::Error)]
 pub enum Error {
     #[error("read the key file `{}`", path.display())]
-    Read {
-        path: PathBuf,
-        #[source]
-        source: io::Error,
-    },
+    Read { path: PathBuf, source: io::Error },
     #[error("not a secret key")]
     BadPlainKey(#[source] SecretKeyError),
     /// The first line of a sealed key is not a public key.
@@ -76,7 +71,6 @@ pub enum Error {
     NeedsPassphrase { name: String },
     #[error("wrong passphrase for the key `{name}`")]
     WrongPassphrase { name: String },
-    /// The encrypted key does not match the public key on the first line.
     #[error("the encrypted key is not the one that its first line names, `{name}`")]
     OtherKey { name: String },
     #[error("`{name}` is a key of the other kind: one signs texts, the other cosigns checkpoints")]
@@ -91,7 +85,6 @@ pub enum Error {
 }
 
 impl KeyFile {
-    /// Reads the text of a key file of either form.
     pub fn parse(text: &str) -> Result<Self, Error> {
         if text.starts_with(PLAIN_PREFIX) {
             let key = SecretKey::from_plain(text.trim_end()).map_err(Error::BadPlainKey)?;
@@ -216,10 +209,4 @@ fn read_secret<T>(
     let file = SecretFile::read(path).map_err(read_error)?;
     let secret = parse(file.text().map_err(read_error)?)?;
     Ok((secret, file.exposure().cloned()))
-}
-
-/// Writes a new key file that only its owner can read. It is an error if the file exists. When this returns, the file
-/// survives a power cut, so the public half may be enrolled.
-pub fn write_new(path: &Path, text: &str) -> io::Result<()> {
-    whole::write_new(path, text.as_bytes(), Access::Owner)
 }

@@ -77,7 +77,6 @@ pub struct Unfinished {
 }
 
 impl Unfinished {
-    /// Begins a file with these bytes.
     pub fn begin_file(target: &Path, bytes: &[u8], access: Access) -> io::Result<Self> {
         let create = |path: &Path| create_file(path, access);
         let file = Self::claim(target, &hidden_sibling_path(target), create)?;
@@ -197,14 +196,10 @@ impl Unfinished {
 
     /// Another writer may have renamed or removed the entry before it was locked.
     fn expect_own_name(&self) -> io::Result<()> {
-        let handle_metadata = self.handle.metadata()?;
-        match self.hidden_path.symlink_metadata() {
-            Ok(path_metadata)
-                if (path_metadata.dev(), path_metadata.ino())
-                    == (handle_metadata.dev(), handle_metadata.ino()) =>
-            {
-                Ok(())
-            }
+        let file_id = |metadata: fs::Metadata| (metadata.dev(), metadata.ino());
+        let own_id = file_id(self.handle.metadata()?);
+        match self.hidden_path.symlink_metadata().map(file_id) {
+            Ok(id) if id == own_id => Ok(()),
             Ok(_) | Err(_) => Err(busy()),
         }
     }

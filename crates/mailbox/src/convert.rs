@@ -16,7 +16,6 @@ const NOT_FOUND_CODE: i32 = 127;
 
 const ERROR_FILE: &str = "errors";
 
-/// The most characters of a program's error message that an item shows.
 const MAX_ERROR_CHARS: usize = 120;
 
 /// The first libheif that reads the HDR photographs of iOS 18.

@@ -60,7 +60,6 @@ pub enum MailboxError {
     Unreachable(#[source] std::io::Error),
     #[error("the mail server does not answer")]
     TimedOut,
-    /// It closed the connection, perhaps with a reason.
     #[error("the mail server closed the connection: {}", if .0.is_empty() { "it gave no reason" } else { .0 })]
     Closed(String),
     #[error("the mail server refuses to sign in: {0}")]
@@ -79,7 +78,6 @@ pub enum MailboxError {
 /// The longest pause that a server can ask for.
 const MAX_PAUSE: Duration = Duration::from_mins(15);
 
-/// The pause if a server throttles without naming one.
 const THROTTLE_PAUSE: Duration = Duration::from_mins(1);
 
 impl MailboxError {
@@ -117,7 +115,6 @@ pub struct Mailbox {
     marks: TakenMarks,
     marked_by: MarkedBy,
     uid_validity: u32,
-    /// Messages that are known to be marked.
     marked_uids: BTreeSet<u32>,
     /// The folder that is read, as it is written in commands.
     folder: String,

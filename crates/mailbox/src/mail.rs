@@ -16,7 +16,6 @@ const MAX_REMARKS: usize = 12;
 /// The most bytes that are searched for a precinct. People write less than this with a photograph.
 const MAX_SEARCHED_BYTES: usize = 20_000;
 
-/// The most bytes of the text that people are shown.
 const MAX_DISPLAYED_BYTES: usize = 2_000;
 
 /// How deep messages within messages are read. A message that was forwarded twice has two levels.

@@ -27,7 +27,6 @@ pub(super) const MIN_SHEET_SIDE: u32 = 300;
 /// Why a file is not shown. Each text completes a sentence that begins with the file's name.
 #[derive(Debug, Clone, PartialEq, Eq, thiserror::Error)]
 pub enum PhotoError {
-    /// It is another kind of file, according to its first bytes.
     #[error("is {0}, not a photograph")]
     OtherKind(&'static str),
     #[error("is not a photograph")]

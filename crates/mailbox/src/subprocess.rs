@@ -29,7 +29,6 @@ const READER_ARGS: [&str; 2] = ["headquarters", "read-message"];
 /// How long one message may take: a dozen large photographs take a few seconds.
 const READER_TIMEOUT: Duration = Duration::from_mins(2);
 
-/// The remark on a message that ended its reader.
 const CRASH_REMARK: &str =
     "this message crashed or blocked the program that reads it; open it in the mailbox, with care";
 

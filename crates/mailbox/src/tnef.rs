@@ -7,7 +7,6 @@
 //! ```
 //! Only names and contents of attachments are read; everything else in it is skipped.
 
-/// The first bytes of such a file.
 const SIGNATURE: [u8; 4] = [0x78, 0x9f, 0x3e, 0x22];
 
 /// Attributes: an attachment begins, its contents, its name.

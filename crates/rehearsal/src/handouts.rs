@@ -26,7 +26,6 @@ pub(crate) fn rehearsal_document(footer: &str, blocks: Vec<Block>) -> Statement 
     }
 }
 
-/// The printed pages of a drill.
 #[derive(Debug)]
 pub(crate) struct Handouts<'a> {
     pub(crate) drill: &'a Drill,

@@ -25,7 +25,6 @@ const POPPLER_ADVICE: &str = "install Poppler, on Debian with `apt-get install p
 pub struct PlanSettings {
     /// The drill's folder, which must be new or empty.
     pub folder: PathBuf,
-    /// The folder with the chairs' keys.
     pub chair_keys_folder: PathBuf,
     pub minutes: u16,
     pub mistakes: Option<usize>,

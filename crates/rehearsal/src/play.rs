@@ -26,7 +26,6 @@ use crate::records::VerifiedLog;
 use crate::units::{UnitsOfRun, are_in_force, mark_played, read_played, read_unit_keys};
 use crate::words::{first_few, label_of};
 
-/// The most steps that wait for an answer at one time.
 const MAX_IN_FLIGHT: usize = 64;
 
 /// Long enough to switch on a machine that was switched off by mistake.

@@ -13,7 +13,6 @@ use tlog::SignedNote;
 
 use crate::notes::{deliver, no_receipt_failure};
 
-/// How many reports are sent at the same time.
 const MAX_IN_FLIGHT: usize = 32;
 
 #[derive(Debug)]

@@ -24,7 +24,6 @@ pub(crate) fn label_of(roster: &Roster, id: &str) -> String {
     unit.map_or_else(|| id.to_owned(), |unit| unit_label(roster, unit))
 }
 
-/// A kind of work, as the tables name it.
 pub(crate) const fn task_label(task: Task) -> &'static str {
     match task {
         Task::Planted(mistake) => mistake.as_str(),

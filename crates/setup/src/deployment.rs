@@ -7,8 +7,7 @@ use caucus::ElectionId;
 use cluster_client::clock::{Clock as _, SystemClock};
 use cluster_client::random::{Random as _, SystemRandom};
 use cluster_client::{CliResult, Exit, OrFail};
-use files::keyfile;
-use files::keyfile::{Passphrase, SecretKey};
+use files::keyfile::{self, Passphrase, SecretKey};
 use receipt::Fingerprint;
 use serde::{Deserialize, Serialize};
 use tlog::{CosignerKey, Origin, VerifierKey};
@@ -20,7 +19,6 @@ use crate::secrets;
 /// Names the machines' folder, the step that makes it, and the owner of their passphrase.
 pub const MACHINES: &str = "machines";
 
-/// The file that marks a machine's folder.
 pub const MARKER_FILE: &str = "machine.toml";
 
 const BAD_NAME: &str = "the nodes' keys cannot be named";

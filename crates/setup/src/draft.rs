@@ -23,7 +23,6 @@ const MAX_RECOVERABLE_BYTES: usize = 32 * 1024;
 pub struct ManifestParts {
     pub election: ElectionId,
     pub origin: Origin,
-    /// The night, or a rehearsal of it.
     pub kind: ElectionKind,
     /// How many members of the authority sign each version.
     pub authority_threshold: u64,
@@ -34,9 +33,7 @@ pub struct ManifestParts {
     /// Nodes that may replace another.
     pub spares: Vec<NodeLine>,
     pub witnesses: Vec<WitnessLine>,
-    /// When the caucuses begin.
     pub opens: UnixSeconds,
-    /// When they end.
     pub closes: UnixSeconds,
     pub roster: Roster,
     pub rules: ElectionRules,

@@ -29,7 +29,6 @@ const PEOPLE_PER_ROLE: [(Role, u8); 6] = [
 ];
 
 const AUTHORITY_MEMBERS: u8 = 3;
-/// How many of the authority's members sign a manifest.
 const AUTHORITY_THRESHOLD: u64 = 2;
 
 #[derive(derive_more::Debug)]
@@ -38,7 +37,6 @@ pub struct KeyedElection {
     pub plan: Plan,
     /// The manifest, signed by the required number of the authority's members.
     pub manifest_note: SignedNote,
-    /// The parsed text of `manifest_note`.
     pub parsed_manifest: Manifest,
     /// Everything a verifier needs.
     pub bundle: Bundle,

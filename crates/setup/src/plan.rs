@@ -12,15 +12,12 @@ pub struct Plan {
     /// The election's name, which is in every note.
     pub election: ElectionId,
     pub origin: Origin,
-    /// The night itself, or a rehearsal of it.
     pub kind: ElectionKind,
     pub roster: Roster,
     pub rules: ElectionRules,
     /// The voting nodes, by ordinal from 1.
     pub nodes: Vec<NodePlan>,
-    /// When the caucuses begin.
     pub opens: UnixSeconds,
-    /// When they end.
     pub closes: UnixSeconds,
     /// Paper vouchers for each unit, for reports by telephone.
     pub vouchers_per_unit: u8,

@@ -158,11 +158,8 @@ fn apply_enrolments(mut people: Vec<PersonKey>, enrolments: Vec<Enrol>) -> Vec<P
             continue;
         };
         let key = enrol.key;
-        let replaced_key = enrol.replaces;
         people.retain(|person| {
-            let is_replaced = replaced_key.as_ref().is_some_and(|replaced_key| {
-                person.key.id() == replaced_key.id && *person.key.name() == replaced_key.name
-            });
+            let is_replaced = enrol.replaces == Some(KeyReference::from(&person.key));
             person.key.name() != key.name() && (!is_replaced || person.role != role)
         });
         people.push(PersonKey { role, key });

@@ -5,8 +5,7 @@ use std::sync::atomic::{AtomicUsize, Ordering};
 
 use cluster_client::random::{Random as _, SystemRandom};
 use cluster_client::{Advise, CliError, CliResult, Exit, OrFail};
-use files::keyfile;
-use files::keyfile::{ExposedSecret, KeyFile, Passphrase, SaltAndIv, SecretFile, SecretKey};
+use files::keyfile::{self, ExposedSecret, KeyFile, Passphrase, SaltAndIv, SecretFile, SecretKey};
 
 /// Encrypts a key with a passphrase and a new salt; returns the text of its file.
 pub fn seal(key: &SecretKey, passphrase: &Passphrase) -> CliResult<String> {

@@ -16,8 +16,7 @@ use std::fmt::Write as _;
 use std::io;
 use std::path::{Path, PathBuf};
 
-use admin::certificate;
-use admin::certificate::{CertificateAuthority, NodeName};
+use admin::certificate::{self, CertificateAuthority, NodeName};
 use caucus::{ElectionId, UnitId};
 use cluster_client::{CliError, bundle, file_io};
 use files::whole::{self, Access, Unfinished};
@@ -28,7 +27,6 @@ use super::draft::{Draft, Files};
 use super::make::{KeyedElection, NodeKeys, UnitKeys};
 use super::plan::{NodePlan, WitnessPlan};
 
-/// The paths that were written, for the next steps.
 #[derive(Debug, Clone, PartialEq, Eq)]
 pub struct WrittenPaths {
     pub folder: PathBuf,

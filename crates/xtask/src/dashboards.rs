@@ -1,9 +1,8 @@
-//! Writes the files of the Grafana dashboards, and lists their expressions and the metrics in them.
+//! Writes the files of the Grafana dashboards, and lists their expressions.
 //!
 //! Grafana is not needed: promtool parses each expression as a recording rule, and a test compares the names
 //! with the metrics that the nodes have.
 
-use std::collections::BTreeSet;
 use std::path::{Path, PathBuf};
 
 use anyhow::{Context, ensure};
@@ -43,27 +42,6 @@ pub fn write_rules(root: &Path, folder: &Path) -> anyhow::Result<()> {
     Ok(())
 }
 
-/// Every metric that a dashboard or an alert rule names, without the suffixes that a histogram adds.
-pub fn referenced_metrics(root: &Path) -> anyhow::Result<BTreeSet<String>> {
-    let mut texts = all_expressions(root)?;
-    for path in files_with_extension(&root.join("ops/prometheus/rules"), "yml")? {
-        let rules = Shell::new()?.read_file(path)?;
-        let lines = rules.lines().map(str::trim);
-        let expressions = lines.filter_map(|line| line.strip_prefix("expr:"));
-        texts.extend(expressions.map(str::to_owned));
-    }
-    Ok(texts.iter().flat_map(|text| metric_names(text)).collect())
-}
-
-fn metric_names(expression: &str) -> Vec<String> {
-    expression
-        .split(|c: char| !(c.is_ascii_alphanumeric() || matches!(c, '_' | ':')))
-        // Names with colons come from recording rules, whose own metrics are checked there.
-        .filter(|word| word.starts_with("tally_") || word.starts_with("process_"))
-        .map(|word| word.strip_suffix("_bucket").unwrap_or(word).to_owned())
-        .collect()
-}
-
 /// The expressions of every dashboard, with Grafana's variables filled in.
 pub fn all_expressions(root: &Path) -> anyhow::Result<Vec<String>> {
     let boards = dashboard_files(root)?;
@@ -87,17 +65,13 @@ fn expressions(path: &Path) -> anyhow::Result<Vec<String>> {
 }
 
 /// The array in the field `name`; empty if there is none.
-pub(crate) fn json_array<'a>(value: &'a Value, name: &str) -> &'a [Value] {
+fn json_array<'a>(value: &'a Value, name: &str) -> &'a [Value] {
     let array = value.get(name).and_then(Value::as_array);
     array.map_or(&[], Vec::as_slice)
 }
 
 fn dashboard_files(root: &Path) -> anyhow::Result<Vec<PathBuf>> {
-    files_with_extension(&root.join("ops/grafana/dashboards"), "json")
-}
-
-fn files_with_extension(folder: &Path, extension: &str) -> anyhow::Result<Vec<PathBuf>> {
-    let mut paths = Shell::new()?.read_dir(folder)?;
-    paths.retain(|path| path.extension().is_some_and(|it| it == extension));
+    let mut paths = Shell::new()?.read_dir(root.join("ops/grafana/dashboards"))?;
+    paths.retain(|path| path.extension().is_some_and(|it| it == "json"));
     Ok(paths)
 }

@@ -2,7 +2,6 @@
 
 use serde_json::{Value, json};
 
-/// Grafana's grid is this wide.
 const GRID_WIDTH: u64 = 24;
 
 #[derive(Debug)]
@@ -66,10 +65,8 @@ impl Panel {
     /// One whole number as it is now, in a colour that judges nothing. While no node answers there is none, although
     /// rates and defaults would still give one.
     pub(crate) fn stat(caption: Caption, expression: &str) -> Self {
-        Self::stat_without_nodes(
-            caption,
-            &format!("({expression}) and on () max(up{{job=\"tally\"}}) == 1"),
-        )
+        let with_nodes = format!("({expression}) and on () max(up{{job=\"tally\"}}) == 1");
+        Self::stat_without_nodes(caption, &with_nodes)
     }
 
     /// The same for a figure that needs no node.
@@ -265,7 +262,6 @@ impl Dashboard {
     }
 }
 
-/// Marks the times at which another node begins to lead.
 fn leader_annotation() -> Value {
     json!({
         "name": "Leader", "enable": true, "iconColor": "purple", "step": "15s",

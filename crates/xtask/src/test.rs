@@ -187,29 +187,22 @@ impl Run<'_> {
     }
 
     fn test(&mut self, choice: &ChosenTests, changes: &Changes) -> anyhow::Result<()> {
-        let is_first_part = self
-            .options
-            .part
-            .as_ref()
-            .is_none_or(|it| it.starts_with("1/"));
+        let part = self.options.part.as_ref();
+        let is_first_part = part.is_none_or(|it| it.starts_with("1/"));
         if self.mode.has_doc_tests() && is_first_part {
             self.step("examples in the documentation", |shell| {
                 Ok(cmd!(shell, "cargo test --locked --quiet --doc --workspace").run()?)
             });
         }
         let lint = self.start_lint(changes)?;
-        let ChosenTests {
-            filter,
-            network_filter: networks,
-            ..
-        } = choice;
-        let ordinary = format!("({filter}) - ({networks})");
+        let networks = &choice.network_filter;
+        let ordinary = format!("({}) - ({networks})", choice.filter);
         self.run_nextest("tests", choice, &ordinary, None);
         if let Some(lint) = lint {
             self.step("the rest of the lint", |_| lint.finish());
         }
         // These have time limits, so everything else has ended.
-        if choice.has_network_tests() {
+        if choice.network_tests().next().is_some() {
             let namespaces = Some("ops/dev/namespaces.sh");
             self.run_nextest("faults of networks", choice, networks, namespaces);
         }
@@ -275,10 +268,8 @@ impl Run<'_> {
                 "setsid setpriv --pdeathsig TERM sh -c {idle_script} {xtask}"
             )
         } else if self.mode == Mode::Quick && !changes.crates_to_lint.is_empty() {
-            let packages = changes
-                .crates_to_lint
-                .iter()
-                .map(|name| format!("-p{name}"));
+            let crates = changes.crates_to_lint.iter();
+            let packages = crates.map(|name| format!("-p{name}"));
             cmd!(shell, "{xtask} lint clippy {packages...}")
         } else {
             return Ok(None);

@@ -6,10 +6,9 @@ use std::collections::{BTreeMap, BTreeSet};
 use std::path::Path;
 
 use anyhow::{Context, ensure};
-use serde_json::Value;
 use xshell::{Shell, cmd};
 
-use crate::dashboards::json_array;
+use crate::workspace::{Package, Workspace};
 
 /// The crates that must be `no_std`, which keeps out clocks, sockets, files, threads and random
 /// order.
@@ -92,30 +91,14 @@ fn documented_dependencies(document: &str) -> anyhow::Result<Dependencies> {
 
 /// The members that each member's manifest depends on, without the dependencies of its tests.
 fn actual_dependencies(shell: &Shell) -> anyhow::Result<Dependencies> {
-    let cargo = std::env::var_os("CARGO").unwrap_or_else(|| "cargo".into());
-    let command = cmd!(
-        shell,
-        "{cargo} metadata --format-version 1 --locked --no-deps --offline"
-    );
-    let metadata: Value = serde_json::from_str(&command.read()?)?;
-    let packages = metadata.get("packages").and_then(Value::as_array);
-    let packages = packages.context("no packages")?;
-    let members: BTreeSet<String> = packages.iter().map(name).collect();
-    let entry = |package| (name(package), member_dependencies(package, &members));
+    let packages = Workspace::read(shell)?.packages;
+    let is_member = |name: &String| packages.iter().any(|it| it.name == *name);
+    let entry = |package: &Package| {
+        let normal = package.dependencies.iter().filter(|it| it.kind.is_none());
+        let names = normal.map(|it| it.name.clone());
+        (package.name.clone(), names.filter(is_member).collect())
+    };
     Ok(packages.iter().map(entry).collect())
-}
-
-fn name(value: &Value) -> String {
-    let name = value.get("name").and_then(Value::as_str);
-    name.unwrap_or_default().to_owned()
-}
-
-/// The members that a package depends on, without those that only its tests need.
-fn member_dependencies(package: &Value, members: &BTreeSet<String>) -> BTreeSet<String> {
-    let all = json_array(package, "dependencies");
-    let is_normal = |dependency: &&Value| dependency.get("kind").is_none_or(Value::is_null);
-    let names = all.iter().filter(is_normal).map(name);
-    names.filter(|name| members.contains(name)).collect()
 }
 
 fn compare_dependencies(documented: &Dependencies, actual: &Dependencies) -> Vec<String> {

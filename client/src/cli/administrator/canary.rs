@@ -49,7 +49,7 @@ Examples:
   tally canary --key chairs/canary.key --reports 1        # ends with 0 if there is a receipt")]
 pub(crate) struct Canary {
     /// The secret key of the canary unit's chair.
-    #[arg(long, env = "TALLY_KEY", value_name = "FILE", hide_env_values = true)]
+    #[arg(long, env = "TALLY_KEY", value_name = "FILE")]
     key: PathBuf,
     /// The number of seconds between two reports.
     #[arg(long, value_name = "SECONDS", default_value_t = 60, value_parser = clap::value_parser!(u64).range(1..=3_600))]
@@ -61,10 +61,10 @@ pub(crate) struct Canary {
     #[arg(long, value_name = "IP:PORT")]
     metrics: Option<SocketAddr>,
     /// The folder in which it remembers the log [default: ~/.local/share/tally/canary].
-    #[arg(long, env = "TALLY_STATE", value_name = "DIR", hide_env_values = true)]
+    #[arg(long, env = "TALLY_STATE", value_name = "DIR")]
     state: Option<PathBuf>,
     /// This machine's Prometheus. The health page then shows a watcher that is missing.
-    #[arg(long, env = "TALLY_PROMETHEUS", value_name = "URL", value_parser = parse_url, hide_env_values = true)]
+    #[arg(long, env = "TALLY_PROMETHEUS", value_name = "URL", value_parser = parse_url)]
     prometheus: Option<reqwest::Url>,
     #[command(flatten)]
     retry: RetryFlag,

@@ -100,7 +100,7 @@ pub(crate) struct InitCluster {
 #[derive(Debug, Args)]
 pub(crate) struct AdminKeyFlag {
     /// An administrator's secret key, which signs the cluster's first members.
-    #[arg(long, env = "TALLY_KEY", value_name = "FILE", hide_env_values = true)]
+    #[arg(long, env = "TALLY_KEY", value_name = "FILE")]
     key: PathBuf,
     #[command(flatten)]
     passphrases: Passphrases,
@@ -164,8 +164,7 @@ impl InitCluster {
         };
         let clock = SystemClock::start();
         let roster = verified_election.election.latest_version().roster();
-        let units = roster.real_units().count();
-        let progress = Progress::start(output, "the nodes are loading", units, "precincts");
+        let progress = Progress::for_precincts(output, "the nodes are loading", roster);
         start.initialize(&clock).await?;
         drop(progress);
         let election = verified_election.election.id().as_str();

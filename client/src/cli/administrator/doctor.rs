@@ -37,7 +37,6 @@ pub(crate) struct Doctor {
         id = "readers",
         long = "readers",
         env = "TALLY_READERS",
-        hide_env_values = true,
         value_name = "URL"
     )]
     results_site: Option<WebSite>,

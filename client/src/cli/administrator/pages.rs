@@ -36,7 +36,6 @@ pub(crate) struct ExportPages {
     #[arg(
         long,
         env = "TALLY_NODES",
-        hide_env_values = true,
         value_name = "HOST:PORT",
         value_delimiter = ',',
         required = true

@@ -13,40 +13,24 @@ use crate::cli::shared::{CliResult, Exit, NetworkFlags, OrFail, Output, file_io,
 #[command(next_help_heading = "The health page")]
 pub(crate) struct WatchFlags {
     /// The first address on the cards. The chairs' page is loaded from every machine behind it.
-    #[arg(long, env = "TALLY_PAGES", hide_env_values = true, value_name = "URL")]
+    #[arg(long, env = "TALLY_PAGES", value_name = "URL")]
     pages: Option<WebSite>,
     /// The second address on the cards.
-    #[arg(
-        long,
-        env = "TALLY_SECOND_PAGES",
-        hide_env_values = true,
-        value_name = "URL"
-    )]
+    #[arg(long, env = "TALLY_SECOND_PAGES", value_name = "URL")]
     second_pages: Option<WebSite>,
     /// The address at which the public reads the results.
     #[arg(
         id = "readers",
         long = "readers",
         env = "TALLY_READERS",
-        hide_env_values = true,
         value_name = "URL"
     )]
     results_site: Option<WebSite>,
     /// The folder of the backups.
-    #[arg(
-        long,
-        env = "TALLY_BACKUPS",
-        hide_env_values = true,
-        value_name = "DIR"
-    )]
+    #[arg(long, env = "TALLY_BACKUPS", value_name = "DIR")]
     backups: Option<PathBuf>,
     /// Serve the health page at this address. It has no password.
-    #[arg(
-        long,
-        env = "TALLY_LISTEN",
-        hide_env_values = true,
-        value_name = "IP:PORT"
-    )]
+    #[arg(long, env = "TALLY_LISTEN", value_name = "IP:PORT")]
     pub(super) listen: Option<SocketAddr>,
 }
 

@@ -16,9 +16,9 @@ use tlog::{Origin, UnixSeconds};
 
 use super::results::contest_totals;
 use crate::cli::block_on;
-use crate::cli::shared::args::{NetworkFlags, OutboxFolder, RetryFlag};
 use crate::cli::shared::{
-    Advise, CliError, CliResult, Exit, Joined, OrFail, Output, Progress, send, table, trust, warn,
+    Advise, CliError, CliResult, Exit, Joined, NetworkFlags, OrFail, OutboxFolder, Output,
+    Progress, RetryFlag, send, table, trust, warn,
 };
 use crate::replay::{self, Keys, Replayer, Standings};
 

@@ -14,11 +14,11 @@ use receipt::Election;
 use serde::Serialize;
 
 use super::contest;
-use crate::cli::shared::args::NetworkAndBundleFlags;
 use crate::cli::shared::leaf_name::{FoundReceipt, fetch_receipt};
 use crate::cli::shared::read_key::Embargo;
 use crate::cli::shared::{
-    CliError, CliResult, Exit, Output, ReadKeyFlag, Wording, file_io, trust, unit_name,
+    CliError, CliResult, Exit, NetworkAndBundleFlags, Output, ReadKeyFlag, Wording, file_io, trust,
+    unit_name,
 };
 
 /// Show everything that is recorded for a precinct: figures, findings, award, notes and the receipt.
@@ -80,10 +80,11 @@ enum ReceiptState {
 
 impl Trace {
     pub(crate) async fn run(self, output: Output) -> CliResult {
+        let network = &self.remote.network;
         let flags = &self.remote.bundle_flags;
         let verified_election = flags.bundle.as_ref().map(|_| trust::open_bundle(flags));
         let verified_election = verified_election.transpose()?;
-        let connections = self.reader.connect(output, &self.remote.network)?;
+        let connections = self.reader.connect(output, network)?;
         let election = verified_election.as_ref().map(|it| it.election.as_ref());
         let mut wire = self.fetch(&connections, election).await?;
         let lookup = match &wire.head {
@@ -96,11 +97,9 @@ impl Trace {
         let receipt_state = check_receipt(&lookup, election, wire.head.as_ref());
         if let Some(folder) = &self.save {
             let embargo = if self.local {
-                self.reader
-                    .embargo_or_not_checked(&self.remote.network)
-                    .await
+                self.reader.embargo_or_not_checked(network).await
             } else {
-                self.reader.embargo(&self.remote.network).await?
+                self.reader.embargo(network).await?
             };
             if embargo != Embargo::Absent {
                 file_io::make_private_folder(folder)?;
@@ -117,7 +116,7 @@ impl Trace {
         };
         let rules = election.map(|it| it.latest_version().rules());
         let wording = rules.map_or_else(Wording::default, Wording::from_rules);
-        let wording = wording.with_zone_of(&self.remote.network).await;
+        let wording = wording.with_zone_of(network).await;
         let text = || trace.to_text(election, wording);
         output.print_result("tally.trace/v1", &trace, text)?;
         Ok(Exit::Invalid.or_done_if(!is_invalid))

@@ -36,7 +36,6 @@ pub(crate) struct Watch {
     reader: ReadKeyFlag,
 }
 
-/// The pause between two attempts to find a node that responds.
 const RETRY_PAUSE: Duration = Duration::from_millis(250);
 const MAX_TRIES: u32 = 40;
 

@@ -140,7 +140,7 @@ impl MakeChairKeys {
             let advice = "give another folder; keys are never overwritten";
             return Err(CliError::usage(what).advise(advice));
         }
-        let progress = Progress::for_keys(output, &roster);
+        let progress = Progress::for_precincts(output, "making the keys of", &roster);
         let unit_keys =
             setup::make_unit_keys(&self.election, &roster, self.vouchers, &mut SystemRandom)?;
         let roll = setup::make_roll(&unit_keys)?;

@@ -36,7 +36,7 @@ pub(crate) struct PrintGuide {
     #[arg(value_enum)]
     reader: Audience,
     /// The address of the pages, such as `https://report.example`.
-    #[arg(long, env = "TALLY_PAGES", hide_env_values = true, value_name = "URL", value_parser = parse_web_address)]
+    #[arg(long, env = "TALLY_PAGES", value_name = "URL", value_parser = parse_web_address)]
     pages: String,
     #[command(flatten)]
     second_pages: SecondPagesFlag,

@@ -102,7 +102,7 @@ impl PromoteRehearsal {
         embargo::check_ends_after_opening(&plan.rules, plan.opens)?;
         let names = setup::person_names(latest.manifest());
         let now = SystemClock::start().unix();
-        let progress = Progress::for_keys(output, &plan.roster);
+        let progress = Progress::for_precincts(output, "making the keys of", &plan.roster);
         let live_election = setup::make_with_people(plan, &names, &mut SystemRandom, now)?;
         let reused_names = setup::shared_with_rehearsal(rehearsal.versions(), &live_election);
         if !reused_names.is_empty() {

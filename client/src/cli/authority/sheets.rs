@@ -48,7 +48,7 @@ pub(crate) struct PrintSheets {
     #[arg(long, value_name = "NUMBER", value_parser = clap::value_parser!(u16).range(1..=1000))]
     blank: Option<u16>,
     /// The address of the pages, such as `https://report.example`. Without --readers, the stub names it.
-    #[arg(long, env = "TALLY_PAGES", hide_env_values = true, value_name = "URL", value_parser = parse_web_address)]
+    #[arg(long, env = "TALLY_PAGES", value_name = "URL", value_parser = parse_web_address)]
     pages: Option<String>,
     #[command(flatten)]
     readers: ReadersFlag,

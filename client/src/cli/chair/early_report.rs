@@ -46,10 +46,9 @@ pub(super) async fn confirm_if_early(session: &SigningSession) -> CliResult<()> 
 /// Asks all nodes only if the first that answers says so, because an unreachable node must not delay a timely report.
 async fn is_before_opening(connections: &Connections, opens: UnixSeconds) -> bool {
     let answer = connections.ask_any(&GetStatus::default()).await;
-    let question = "whether the election has opened";
-    let answer = answer.inspect_err(|error| trust::warn_not_checked(question, error));
+    let answer = trust::or_warn(answer, "whether the election has opened");
     let is_early = |time: u64| time < opens.get();
-    let first_time = answer.ok().and_then(|node| node.time);
+    let first_time = answer.and_then(|node| node.time);
     if !first_time.is_some_and(is_early) {
         return false;
     }

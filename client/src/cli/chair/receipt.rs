@@ -20,9 +20,8 @@ use serde::Serialize;
 
 use self::plain_words::{CheckedReceipt, subject};
 use crate::cli::block_on;
-use crate::cli::shared::args::BundleFlags;
 use crate::cli::shared::{
-    CliError, CliResult, Exit, Joined, Output, Progress, describe, file_io, trust,
+    BundleFlags, CliError, CliResult, Exit, Joined, Output, Progress, describe, file_io, trust,
 };
 
 /// Verify, show, convert, fetch and print receipts.

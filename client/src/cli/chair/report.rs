@@ -305,7 +305,6 @@ impl ReportSession {
     }
 }
 
-/// Checks the requirements of the channel before anything is opened.
 fn check_channel(
     channel: Option<Channel>,
     voucher: Option<&VoucherCode>,

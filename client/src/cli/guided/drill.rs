@@ -12,9 +12,10 @@ use rehearsal::VerifiedLog;
 
 pub(super) use self::plan::write_plan;
 pub(super) use self::score::ScoreDrill;
+use crate::cli::auditor::log::source::progress;
 use crate::cli::auditor::log::verify::LogSource;
 use crate::cli::shared::{
-    BundleFlags, CliError, CliResult, NetworkAndBundleFlags, Output, Progress, ReadKeyFlag, trust,
+    BundleFlags, CliError, CliResult, NetworkAndBundleFlags, Output, ReadKeyFlag, trust,
 };
 
 /// Practise a whole night on a rehearsal cluster, with planted mistakes and a score.
@@ -72,8 +73,7 @@ pub(super) async fn read_log<R>(
     inspect: impl FnOnce(&VerifiedLog<'_>) -> CliResult<R>,
 ) -> CliResult<R> {
     let (folder, bundle, election) = &source.open(output).await?;
-    let precincts = election.latest_version().roster().real_units().count();
-    let progress = Progress::start(output, "verifying the log of", precincts, "precincts");
+    let progress = progress(output, "verifying", election);
     verify_and_read(folder, bundle, election, |_, state| {
         drop(progress);
         inspect(&VerifiedLog {

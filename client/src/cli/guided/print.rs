@@ -8,7 +8,6 @@ use super::cluster::Cluster;
 use super::folder::Folder;
 use super::step::Step;
 use crate::cli::shared::card_addresses::CardAddresses;
-use crate::cli::shared::paper_size::PaperSize;
 use crate::cli::shared::{CliResult, Output, file_io};
 
 pub(super) const CHAIRS_CARDS: &str = "print/cards-chairs.pdf";
@@ -21,7 +20,7 @@ pub(super) fn write_cards_and_guides(
     folder: &Folder,
     keys_folder: &str,
     card_addresses: &CardAddresses,
-    paper: PaperSize,
+    paper: Paper,
 ) -> CliResult<()> {
     output.say("drawing the cards and guides");
     file_io::make_folder(&folder.path("print"))?;
@@ -37,7 +36,7 @@ pub(super) fn write_cards_and_guides(
         step.option("--bundle", folder.path("bundle"))
             .card_addresses(card_addresses)
             .options("--report-telephone", &card_addresses.report_telephone)
-            .option("--paper", Paper::from(paper).name())
+            .option("--paper", paper.name())
             .option("--out", folder.path(file))
             .run(output)?;
     }
@@ -51,7 +50,7 @@ pub(super) fn write_sheets(
     cluster: Option<&Cluster>,
     read_key: Option<&Path>,
     card_addresses: &CardAddresses,
-    paper: PaperSize,
+    paper: Paper,
 ) -> CliResult<()> {
     const COMMAND: &str = "election sheets";
     output.say("drawing the reporting sheets");
@@ -68,7 +67,7 @@ pub(super) fn write_sheets(
             .option("--pages", &card_addresses.first_url)
             .options("--readers", &card_addresses.readers_address)
             .options("--report-telephone", &card_addresses.report_telephone)
-            .option("--paper", Paper::from(paper).name())
+            .option("--paper", paper.name())
             .option("--out", folder.path(file))
             .run(output)?;
     }

@@ -185,7 +185,7 @@ impl SetupRun<'_> {
         self.rename_machines()?;
         let folder = &self.folder;
         let addresses = &self.answers.card_addresses();
-        let paper = self.answers.paper;
+        let paper = self.answers.paper.into();
         folder.run_if_changed("print", "", || {
             Stage::Cards.announce(self.output);
             print::write_cards_and_guides(self.output, folder, CHAIRS_KEYS_DIR, addresses, paper)?;

@@ -79,11 +79,10 @@ impl Step {
             ..output
         };
         let exit = dispatch(self.parse()?, step_output)?;
-        if exit == Exit::Done {
-            Ok(())
-        } else {
-            Err(CliError::new(exit, self.failure_text()))
+        if exit != Exit::Done {
+            return Err(CliError::new(exit, self.failure_text()));
         }
+        Ok(())
     }
 
     /// The command `tally doctor`, for a caller that needs its findings as data.

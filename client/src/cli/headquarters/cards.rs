@@ -53,13 +53,7 @@ pub(crate) struct StaffCards {
     #[arg(long, value_name = "FILE")]
     out: PathBuf,
     /// A registrar's secret key. Give two registrars' keys so that the card holders can sign.
-    #[arg(
-        long = "key",
-        env = "TALLY_KEY",
-        value_name = "FILE",
-        required = true,
-        hide_env_values = true
-    )]
+    #[arg(long = "key", env = "TALLY_KEY", value_name = "FILE", required = true)]
     keys: Vec<PathBuf>,
     /// The number of the first card, if the list has no numbers [default: the first that was never used].
     #[arg(long, value_name = "NUMBER", value_parser = clap::value_parser!(u32).range(1..=9_000))]
@@ -71,7 +65,7 @@ pub(crate) struct StaffCards {
     #[arg(long, short)]
     yes: bool,
     /// The address of the pages, such as `https://report.example`. The code on a card then opens headquarters' page.
-    #[arg(long, env = "TALLY_PAGES", hide_env_values = true, value_name = "URL")]
+    #[arg(long, env = "TALLY_PAGES", value_name = "URL")]
     pages: Option<String>,
     #[command(flatten)]
     second_pages: SecondPagesFlag,
@@ -230,7 +224,7 @@ impl StaffCards {
         let url = self.pages.as_ref();
         let addresses = url.map(|url| self.second_pages.addresses(url, election));
         let addresses = addresses.transpose()?;
-        let pdf = draw(election, &cards, addresses.as_ref(), self.paper)?;
+        let pdf = draw(election, &cards, addresses.as_ref(), self.paper.into())?;
         Ok((cards, file_io::begin_file(&self.out, &pdf, Access::Owner)?))
     }
 
@@ -310,11 +304,11 @@ pub(crate) fn draw(
     election: &Election,
     cards: &[Card],
     addresses: Option<&CardAddresses>,
-    paper: PaperSize,
+    paper: pdf::Paper,
 ) -> CliResult<Vec<u8>> {
     let print = |card| printed_card(election, card, addresses);
     let pdf_cards: Vec<pdf::Card> = cards.iter().map(print).collect();
-    pdf::cards(paper.into(), &pdf_cards).or_fail(Exit::Failed, "cannot draw the cards")
+    pdf::cards(paper, &pdf_cards).or_fail(Exit::Failed, "cannot draw the cards")
 }
 
 pub(crate) fn sign_in_link(base_url: &str, card: &Card) -> String {

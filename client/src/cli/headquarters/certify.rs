@@ -1,6 +1,8 @@
 //! `tally certify`: two publishers certify the results. They sign the totals in the log, and the command shows them the
 //! figures.
 
+use admin::auditor::log::download::{ActivationProof, download_longest};
+use admin::auditor::log::source::LogLocation;
 use caucus::{ContestId, ContestRules};
 use clap::Args;
 use cluster_client::connection::Connections;
@@ -151,8 +153,10 @@ async fn show_results(
     let running_step = progress(session.output, "verifying", &session.election);
     // The check comes second, so it notices every change that the fetched figures include.
     let check = Box::pin(expect_current_totals(session, connections, certified));
-    let download = Box::pin(checked_log::download(session, connections));
-    let (checked, archive) = join(check, download).await;
+    let sources = LogLocation::nodes(connections);
+    let proof = ActivationProof::ByReplay;
+    let download = download_longest(session.output, &sources, &session.election, proof);
+    let (checked, archive) = join(check, Box::pin(download)).await;
     checked?;
     let log_summary = checked_log::verify_and_describe(session, archive?.folder(), certified)?;
     drop(running_step);

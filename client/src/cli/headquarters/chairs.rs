@@ -51,7 +51,7 @@ pub(crate) struct SendChairList {
     /// The list of chairs.
     list: PathBuf,
     /// A registrar's secret key.
-    #[arg(long, env = "TALLY_KEY", value_name = "FILE", hide_env_values = true)]
+    #[arg(long, env = "TALLY_KEY", value_name = "FILE")]
     key: PathBuf,
     /// The column with the value WHAT.
     #[arg(long = "column", value_name = "WHAT=HEADER", value_parser = |text: &str| ColumnChoice::parse_among(ColumnKind::OF_CHAIRS, text))]

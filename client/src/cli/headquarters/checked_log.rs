@@ -1,13 +1,9 @@
 //! What people must see before they certify: the outcome by a log that this computer has verified, the changes that
 //! cards have made, and how many precincts agree with paper.
 
-use admin::auditor::log::archive::Archive;
-use admin::auditor::log::download::{ActivationProof, download_longest};
 use admin::auditor::log::folder::Folder;
 use admin::auditor::log::folder_bundle;
-use admin::auditor::log::source::LogLocation;
 use admin::auditor::log::verify::{verify_and_read, verify_failure};
-use cluster_client::connection::Connections;
 use ledger::{Fault, LeafChange, Tables, UnitChange, UnitEvent, View};
 use rayon::iter::{IntoParallelIterator as _, ParallelIterator as _};
 use receipt::Leaf;
@@ -20,16 +16,6 @@ use crate::cli::auditor::canvass::summary_text;
 use crate::cli::shared::{
     CliError, CliResult, Exit, Joined, OrFail, SigningSession, Wording, describe,
 };
-
-/// Copies the longest log of the nodes into memory.
-pub(super) async fn download(
-    session: &SigningSession,
-    connections: &Connections,
-) -> CliResult<Archive> {
-    let sources = LogLocation::nodes(connections);
-    let proof = ActivationProof::ByReplay;
-    download_longest(session.output, &sources, &session.election, proof).await
-}
 
 /// Verifies the whole log, which must have these totals. Returns what it says.
 pub(super) fn verify_and_describe(

@@ -101,7 +101,8 @@ impl PollMailbox {
         credentials: &Credentials,
         output: Output,
     ) -> CliResult {
-        let tls = platform_config().or_fail(Exit::Failed, "cannot set up an encrypted connection");
+        let tls =
+            platform_config(&[]).or_fail(Exit::Failed, "cannot set up an encrypted connection");
         let tls = Arc::new(tls?);
         let mut poller = Poller::new(&self.mailbox.host);
         if let Some(problem) = heic_problem() {

@@ -28,12 +28,11 @@ pub(crate) struct NetworkFlags {
         long,
         env = "TALLY_NODES",
         value_delimiter = ',',
-        value_name = "HOST:PORT",
-        hide_env_values = true
+        value_name = "HOST:PORT"
     )]
     pub(crate) nodes: Vec<NodeAddress>,
     /// Certificate of the authority that signed the nodes' certificates (PEM) [default: the system's].
-    #[arg(long, env = "TALLY_CA", value_name = "FILE", hide_env_values = true)]
+    #[arg(long, env = "TALLY_CA", value_name = "FILE")]
     pub(crate) ca: Option<PathBuf>,
     #[command(flatten)]
     pub(crate) election: ExpectedElection,
@@ -89,10 +88,10 @@ pub(crate) fn system_ca_file() -> Option<&'static str> {
 #[command(next_help_heading = "Trust")]
 pub(crate) struct BundleFlags {
     /// Folder of the election bundle.
-    #[arg(long, env = "TALLY_BUNDLE", value_name = "DIR", hide_env_values = true)]
+    #[arg(long, env = "TALLY_BUNDLE", value_name = "DIR")]
     pub(crate) bundle: Option<PathBuf>,
     /// The election's fingerprint as published: 34 letters and digits, or the whole hash.
-    #[arg(long, env = "TALLY_FINGERPRINT", value_name = "CODE", value_parser = Fingerprint::parse, hide_env_values = true)]
+    #[arg(long, env = "TALLY_FINGERPRINT", value_name = "CODE", value_parser = Fingerprint::parse)]
     pub(crate) fingerprint: Option<Fingerprint>,
 }
 
@@ -142,7 +141,7 @@ pub(crate) fn data_folder(name: &str) -> Option<PathBuf> {
 #[command(next_help_heading = "Outbox")]
 pub(crate) struct OutboxFolder {
     /// Folder in which every signed report or act is saved before it is sent [default: ~/.local/share/tally/outbox].
-    #[arg(long, env = "TALLY_OUTBOX", value_name = "DIR", hide_env_values = true)]
+    #[arg(long, env = "TALLY_OUTBOX", value_name = "DIR")]
     pub(crate) outbox: Option<PathBuf>,
 }
 

@@ -24,7 +24,7 @@ pub(crate) struct CardAddresses {
 #[derive(Debug, Args)]
 pub(crate) struct ReportTelephoneFlag {
     /// The telephone number for reports. It stands only on the cards and the telephone codes, so that strangers cannot jam it.
-    #[arg(long, env = "TALLY_REPORT_TELEPHONE", hide_env_values = true, value_name = "NUMBER", value_parser = args::parse_telephone)]
+    #[arg(long, env = "TALLY_REPORT_TELEPHONE", value_name = "NUMBER", value_parser = args::parse_telephone)]
     pub(crate) report_telephone: Option<Telephone>,
 }
 
@@ -41,12 +41,7 @@ impl ReportTelephoneFlag {
 #[derive(Debug, Args)]
 pub(crate) struct ReadersFlag {
     /// The address for the press and the public, such as `https://results.example`. People check their codes there.
-    #[arg(
-        long,
-        env = "TALLY_READERS",
-        hide_env_values = true,
-        value_name = "URL"
-    )]
+    #[arg(long, env = "TALLY_READERS", value_name = "URL")]
     readers: Option<health::WebSite>,
 }
 
@@ -61,7 +56,7 @@ impl ReadersFlag {
 pub(crate) struct SecondPagesFlag {
     /// A second address of the pages, on other machines, such as `https://report2.example`. People use it if the first
     /// does not open.
-    #[arg(long, env = "TALLY_SECOND_PAGES", hide_env_values = true, value_name = "URL", value_parser = parse_web_address)]
+    #[arg(long, env = "TALLY_SECOND_PAGES", value_name = "URL", value_parser = parse_web_address)]
     second_pages: Option<String>,
 }
 

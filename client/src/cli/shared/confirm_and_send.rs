@@ -17,7 +17,6 @@ use super::{
     trust, warn, warnings,
 };
 
-/// How many acts are on their way at the same time.
 const MAX_IN_FLIGHT: usize = 8;
 
 /// A request to read is valid for ten minutes. Dating it back lets this machine's clock be ahead as well as behind.
@@ -56,8 +55,7 @@ impl SigningSession {
     /// Without an answer, it says so.
     pub(crate) async fn effect_of(&self, leaf: &Leaf) -> Option<ActEffect> {
         let answer = self.reachable_connections()?.effect_of(&leaf.text()).await;
-        let warn = |error: &_| trust::warn_not_checked("what this act changes", error);
-        answer.inspect_err(warn).ok()
+        trust::or_warn(answer, "what this act changes")
     }
 
     /// Asks the nodes for the effect of an act that is about to be signed. `request` has its flags.
@@ -91,8 +89,7 @@ impl SigningSession {
         };
         effect::authenticate_reader(connections, leaf).await;
         let with_totals = connections.ask_any(&request).await;
-        let warn = |error: &_| trust::warn_not_checked("which totals this publishes", error);
-        Ok(with_totals.inspect_err(warn).ok().or(answer))
+        Ok(trust::or_warn(with_totals, "which totals this publishes").or(answer))
     }
 
     pub(crate) async fn confirm_and_send(
@@ -153,10 +150,8 @@ impl SigningSession {
         let names: Vec<String> = names.collect();
         description.extend((!names.is_empty()).then(|| row("also by name", names.join(", "))));
         // The nodes cannot preview these, because their effect depends on the signer.
-        if matches!(leaf, Leaf::Submission(_) | Leaf::Attest(_)) {
-            return description;
-        }
-        if let Some(answer) = answer {
+        let has_preview = !matches!(leaf, Leaf::Submission(_) | Leaf::Attest(_));
+        if has_preview && let Some(answer) = answer {
             description.extend(effect::change_lines(leaf, answer, wording));
         }
         description
@@ -345,9 +340,8 @@ impl SigningSession {
         };
         let connections = connections.clone().reading_with(key);
         let answer = connections.ask_any(&request).await;
-        let question = "whether the reason has a listed person's name";
-        let answer = answer.inspect_err(|error| trust::warn_not_checked(question, error));
-        if answer.is_ok_and(|it| it.warnings.iter().any(|it| it.has_code(Code::PrivateData))) {
+        let answer = trust::or_warn(answer, "whether the reason has a listed person's name");
+        if answer.is_some_and(|it| it.warnings.iter().any(|it| it.has_code(Code::PrivateData))) {
             return Err(private_data_error());
         }
         Ok(())

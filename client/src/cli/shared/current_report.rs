@@ -190,7 +190,6 @@ pub(crate) async fn fetch_entries(
     trust::ask(connections, "fetch entries of the log", &request).await
 }
 
-/// Fetches the exact bytes of a leaf.
 pub(crate) async fn fetch_entry(connections: &Connections, index: u64) -> CliResult<Vec<u8>> {
     let page = fetch_entries(connections, index, 1).await?;
     let entry = page.entries.first().filter(|_| page.from == index);

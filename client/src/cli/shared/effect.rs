@@ -36,15 +36,15 @@ pub(crate) async fn print_state(output: Output, connections: &Connections, acts:
         if remaining > 0 && !is_multi_unit(leaf) {
             continue;
         }
-        let answer = &match connections.effect_of(&leaf.text()).await {
-            Ok(answer) => answer,
-            Err(error) => return trust::warn_not_checked("what the state is now", &error),
+        let answer = connections.effect_of(&leaf.text()).await;
+        let Some(answer) = trust::or_warn(answer, "what the state is now") else {
+            return;
         };
         for warning in &answer.warnings {
             warnings::print(warning, &Wording::default());
         }
         if remaining == 0 {
-            output.say(&state_lines(answer).join("\n"));
+            output.say(&state_lines(&answer).join("\n"));
         }
     }
 }

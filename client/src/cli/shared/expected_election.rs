@@ -20,7 +20,6 @@ pub(crate) fn add_fingerprint_flag(command: Command) -> Command {
     let flag = Arg::new(FINGERPRINT_ARG)
         .long(FINGERPRINT_ARG)
         .env("TALLY_FINGERPRINT")
-        .hide_env_values(true)
         .value_name("CODE")
         .value_parser(Fingerprint::parse)
         .help_heading("Cluster")

@@ -45,38 +45,25 @@ pub(crate) fn describe_code(code: &str) -> String {
 }
 
 /// What a code means, without the advice for the chair.
+#[expect(clippy::wildcard_enum_match_arm, reason = "the others share a rule")]
 pub(crate) fn sentence(code: FindingCode) -> String {
-    use FindingCode as Code;
-    const SENTENCES: [(FindingCode, &str); 8] = [
-        (
-            Code::AttestDiffers,
-            "a second entry differs from the report",
-        ),
-        (Code::RivalDiffers, "another report had other figures"),
-        (Code::QuestionOpen, "a reviewer has asked the chair"),
-        (Code::HeldByReview, "a reviewer keeps it under review"),
-        (
-            Code::TotalsDiffer,
-            "the two alignments have different totals",
-        ),
-        (
-            Code::OverAwarded,
-            "more delegates were given than the precinct elects",
-        ),
-        (
-            Code::UnderAwarded,
-            "fewer delegates were given than the precinct elects",
-        ),
-        (
-            Code::SilentWhileNeighboursReport,
-            "nearly all other precincts of the county have reported",
-        ),
-    ];
-    if let Some((_, text)) = SENTENCES.iter().find(|(entry_code, _)| *entry_code == code) {
-        return (*text).to_owned();
-    }
-    let chair_text = Finding::new(code, Vec::new(), String::new()).fixed_text_for_chair();
-    chair_text.split(';').next().unwrap_or_default().to_owned()
+    let text = match code {
+        FindingCode::AttestDiffers => "a second entry differs from the report",
+        FindingCode::RivalDiffers => "another report had other figures",
+        FindingCode::QuestionOpen => "a reviewer has asked the chair",
+        FindingCode::HeldByReview => "a reviewer keeps it under review",
+        FindingCode::TotalsDiffer => "the two alignments have different totals",
+        FindingCode::OverAwarded => "more delegates were given than the precinct elects",
+        FindingCode::UnderAwarded => "fewer delegates were given than the precinct elects",
+        FindingCode::SilentWhileNeighboursReport => {
+            "nearly all other precincts of the county have reported"
+        }
+        _ => {
+            let chair_text = Finding::new(code, Vec::new(), String::new()).fixed_text_for_chair();
+            return chair_text.split(';').next().unwrap_or_default().to_owned();
+        }
+    };
+    text.to_owned()
 }
 
 /// The name of a cell, such as `Joe Biden, final alignment`.

@@ -89,7 +89,6 @@ fn from_receipt(file: &std::path::Path, election: &Election) -> CliResult<FoundL
     Ok(FoundLeaf::from_entry(receipt.entry()))
 }
 
-/// The nodes' answer to a request for a leaf's receipt.
 pub(crate) enum FoundReceipt {
     /// A receipt that is not verified yet.
     Receipt(UnverifiedReceipt),

@@ -15,7 +15,7 @@ use serde::{Serialize, Serializer};
 use super::{CliError, CliResult, Exit, OrFail};
 
 /// Prints a command's results and messages.
-#[derive(Debug, Clone, Copy)]
+#[derive(Debug, Clone, Copy, Default)]
 #[expect(clippy::struct_excessive_bools, reason = "each setting is independent")]
 pub(crate) struct Output {
     /// Print results as one line of JSON instead of text.

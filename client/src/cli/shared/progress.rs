@@ -68,9 +68,8 @@ impl Progress {
         }
     }
 
-    pub(crate) fn for_keys(output: Output, roster: &caucus::Roster) -> Self {
-        let count = roster.real_units().count();
-        Self::start(output, "making the keys of", count, "precincts")
+    pub(crate) fn for_precincts(output: Output, step: &str, roster: &caucus::Roster) -> Self {
+        Self::start(output, step, roster.real_units().count(), "precincts")
     }
 
     pub(crate) fn set_done(&self, done_count: usize) {

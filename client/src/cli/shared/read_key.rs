@@ -40,12 +40,7 @@ impl Embargo {
 #[command(next_help_heading = "Under an embargo")]
 pub(crate) struct ReadKeyFlag {
     /// The secret key of a reader or of headquarters. A chair's key reads her own precinct.
-    #[arg(
-        long,
-        env = "TALLY_READ_KEY",
-        value_name = "FILE",
-        hide_env_values = true
-    )]
+    #[arg(long, env = "TALLY_READ_KEY", value_name = "FILE")]
     read_key: Option<PathBuf>,
     /// A file with its passphrase, if it is encrypted.
     #[arg(long, value_name = "FILE", requires = "read_key")]
@@ -59,12 +54,7 @@ pub(crate) struct ReadKeyFlag {
 #[derive(Debug, Args)]
 pub(crate) struct RulingReaderFlag {
     /// For a ruling under an embargo: the secret key of a reader.
-    #[arg(
-        long,
-        env = "TALLY_READ_KEY",
-        value_name = "FILE",
-        hide_env_values = true
-    )]
+    #[arg(long, env = "TALLY_READ_KEY", value_name = "FILE")]
     pub(crate) read_key: Option<PathBuf>,
 }
 

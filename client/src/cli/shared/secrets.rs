@@ -35,7 +35,6 @@ pub(crate) struct Encryption {
     encrypt: bool,
 }
 
-/// The usual hint before a new passphrase.
 pub(crate) const CHOOSE_PASSPHRASE: &str = "choose a passphrase for the new key";
 
 impl Encryption {

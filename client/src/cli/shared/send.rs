@@ -20,7 +20,7 @@ use super::{CliError, CliResult, Exit, OrFail, Output, RetryFlag, sorted_keys};
 
 /// The outcome of a signed note. As JSON it is the result of `submit`, `correct`, `outbox send` and the acts of
 /// headquarters.
-#[derive(Debug, Serialize)]
+#[derive(Debug, Default, Serialize)]
 pub(crate) struct SendResult {
     #[serde(rename = "entry")]
     pub(crate) outbox_name: String,
@@ -116,16 +116,10 @@ impl SendResult {
             act: leaf.map(|leaf| leaf.kind().to_string()),
             unit: leaf.and_then(Leaf::unit).map(UnitId::to_string),
             note: file.to_str().map(str::to_owned),
-            claimed_record: None,
-            outcome: None,
-            by_name: None,
-            state_after: None,
-            findings: Vec::new(),
             state: "waiting",
             message: format!("Not sent yet. It is safe here: {}", file.display()),
             exit: Exit::NoAnswer,
-            refusal: None,
-            contradicted_report: None,
+            ..SendResult::default()
         }
     }
 

@@ -36,8 +36,7 @@ pub(crate) struct SignerFlags {
         long = "key",
         env = "TALLY_KEY",
         value_name = "FILE",
-        required_unless_present = "cards",
-        hide_env_values = true
+        required_unless_present = "cards"
     )]
     pub(crate) keys: Vec<PathBuf>,
     /// Sign with a key's card, which the prompt asks for. Give the name on the card, or only the precinct for its chair.
@@ -254,9 +253,7 @@ impl SigningSession {
             Some(connections) => current_report::fetch_unit(connections, id).await,
             None => Ok(None),
         };
-        let warn =
-            |error: &_| trust::warn_not_checked("whether the precinct was changed tonight", error);
-        let current = current.inspect_err(warn).ok().flatten();
+        let current = trust::or_warn(current, "whether the precinct was changed tonight").flatten();
         current.or_else(|| self.roster().unit(id).cloned())
     }
 
@@ -266,9 +263,8 @@ impl SigningSession {
             return false;
         };
         let trace = connections.unit_trace(id, true).await;
-        let question = "whether this report will wait for reviewers";
-        let trace = trace.inspect_err(|error| trust::warn_not_checked(question, error));
-        trace.is_ok_and(|it| it.is_some_and(|trace| trace.wire.settled))
+        let trace = trust::or_warn(trace, "whether this report will wait for reviewers");
+        trace.flatten().is_some_and(|trace| trace.wire.settled)
     }
 
     /// The signers of this leaf, checked as far as the bundle has their keys.

@@ -86,13 +86,12 @@ pub(crate) async fn open_for_sending(
                 .advise("set TALLY_FINGERPRINT to the published code, or give --bundle DIR"));
         }
     };
-    let saved = match saved {
-        Some(verified_election) if network.nodes.is_empty() => {
-            output.say("no nodes given: nothing will be sent");
-            return Ok((verified_election, None, false));
-        }
-        other => other,
-    };
+    if network.nodes.is_empty()
+        && let Some(verified_election) = saved
+    {
+        output.say("no nodes given: nothing will be sent");
+        return Ok((verified_election, None, false));
+    }
     let connections = network.connect()?;
     let known = saved.as_ref().map(|it| &*it.election);
     let fetched = bundle::fetch_reusing(&connections, expected, known).await;
@@ -128,7 +127,6 @@ fn has_room_for_reports(outbox: &Path, bundle: &Bundle) -> bool {
     !free_bytes.is_ok_and(|free| usize::try_from(free).is_ok_and(|free| free < required_bytes))
 }
 
-/// Says why the saved bundle is used.
 fn explain_fallback(output: Output, error: &FetchError) {
     match error {
         FetchError::NoAnswer(error) if awaits_init(error) => {
@@ -211,13 +209,16 @@ pub(crate) fn no_answer_failure(action: &str, error: &connection::Error) -> CliE
     failure.why_each(causes).advise(advice)
 }
 
-/// Says that a check is missing because no node has answered. An embargo refuses such checks by design.
-pub(crate) fn warn_not_checked(question: &str, error: &connection::Error) {
-    if error.embargo_notice().is_none() {
+/// The answer, or a warning that a check is missing because no node has answered. An embargo refuses such checks by design.
+pub(crate) fn or_warn<T>(answer: Result<T, connection::Error>, question: &str) -> Option<T> {
+    if let Err(error) = &answer
+        && error.embargo_notice().is_none()
+    {
         warn(&format!(
             "not checked {question}, because no node has answered"
         ));
     }
+    answer.ok()
 }
 
 pub(crate) fn invalid_receipt(file: &Path, why: String) -> CliError {

@@ -25,7 +25,7 @@ mod write;
 
 pub use inventory::{INVENTORY, Inventory, ListedFile};
 pub use keep::{BackupKeeper, encode_metrics, unused_name};
-pub use read::{Damage, FileRetention, ReadError, read, read_inventory};
+pub use read::{Damage, ReadError, read, read_inventory};
 pub use tar::tar_of_texts;
 pub use verify::{PassedOver, VerifiedBackup, inspect, verify, verify_best};
 pub use write::{save, write};

@@ -25,7 +25,6 @@ pub struct Chain(Vec<CertificateDer<'static>>);
 /// Why clients reject a certificate, or a server cannot use it.
 #[derive(Debug, thiserror::Error)]
 pub enum ChainError {
-    /// The file has no certificate, or no key, in PEM form.
     #[error("it is not a file in PEM form")]
     NotPem,
     #[error("the key belongs to another certificate")]
@@ -128,13 +127,8 @@ impl ChainError {
     }
 }
 
-/// A configuration that trusts the public authorities of this machine.
-pub fn platform_config() -> Result<ClientConfig, rustls::Error> {
-    platform_config_with(&[])
-}
-
-/// The same with further authorities, in PEM.
-pub fn platform_config_with(ca_pem: &[u8]) -> Result<ClientConfig, rustls::Error> {
+/// A configuration that trusts the public authorities of this machine, and those in `ca_pem`.
+pub fn platform_config(ca_pem: &[u8]) -> Result<ClientConfig, rustls::Error> {
     let ca_pem = CertificateDer::pem_slice_iter(ca_pem).flatten();
     let verifier = Verifier::new_with_extra_roots(ca_pem, provider())?;
     let builder = ClientConfig::builder_with_provider(provider());

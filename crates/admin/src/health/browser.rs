@@ -16,7 +16,7 @@ use reqwest::header::{HeaderMap, HeaderName, HeaderValue};
 use reqwest::{Certificate, Client, ClientBuilder, Response, StatusCode, Url};
 use tokio::time::timeout;
 
-use crate::certificate::platform_config_with;
+use crate::certificate::platform_config;
 use crate::health::observation::{MachineProbe, SiteProbe};
 use crate::health::wording;
 use crate::members::View;
@@ -65,7 +65,7 @@ impl Browser {
     pub(crate) fn new(ca_pem: &[u8]) -> Self {
         Self {
             ca_certificates: Certificate::from_pem_bundle(ca_pem).unwrap_or_default(),
-            tls_config: platform_config_with(ca_pem).ok().map(Arc::new),
+            tls_config: platform_config(ca_pem).ok().map(Arc::new),
             clients: Mutex::default(),
             nodes: Mutex::default(),
             genesis: None,

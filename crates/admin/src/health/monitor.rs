@@ -36,7 +36,6 @@ pub struct Targets {
     pub ca_pem: Vec<u8>,
     /// The first and the second address on the cards.
     pub card_sites: [Option<WebSite>; 2],
-    /// The address for readers of the results.
     pub results_site: Option<WebSite>,
     pub backups: Option<PathBuf>,
 }

@@ -118,7 +118,6 @@ pub fn silent_leader(view: &View) -> Option<&str> {
     Some(&leaders.find(|leader| view.is_silent(leader))?.name)
 }
 
-/// The sentence for a [`silent_leader`] while receipts come.
 pub fn silent_leader_message(view: &View) -> Option<String> {
     let advice = if others_can_elect(view) {
         "open its public port, or stop it so that another node leads"

@@ -32,7 +32,7 @@ pub(crate) async fn check_pages(
     if servers.is_empty() {
         return None;
     }
-    let Ok(config) = certificate::platform_config().map(Arc::new) else {
+    let Ok(config) = certificate::platform_config(&[]).map(Arc::new) else {
         let why = ChainError::NoAuthorities;
         return Some(vec![format!("cannot check what phones accept: {why}")]);
     };

@@ -38,7 +38,6 @@ pub enum RestartStep {
     /// A node takes no more submissions and does not lead.
     Drained(String),
     Restarted(String),
-    /// It is healthy again.
     Healthy {
         node: String,
         /// The time since the drain.

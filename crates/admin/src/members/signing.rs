@@ -6,7 +6,6 @@ use proto::v1::NodeStatus;
 
 use super::faults::{self, Fault};
 
-/// The name of the check that says whether a node signs.
 const COSIGNING_CHECK: &str = "cosigning";
 
 /// The faults with which a node signs nothing new, each with what to do. The first match counts, so causes stand before

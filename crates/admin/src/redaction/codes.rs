@@ -9,7 +9,6 @@ use super::PLACEHOLDER;
 /// The lengths of the words of a code that is written with spaces.
 const SPACED_LENGTHS: [usize; 5] = [4, 4, 4, 4, 2];
 
-/// The line without codes.
 pub(super) fn redact(line: &str) -> String {
     let words: Vec<&str> = line.split_inclusive(|c: char| !is_word_char(c)).collect();
     let mut is_secret = vec![false; words.len()];

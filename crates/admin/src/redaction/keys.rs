@@ -2,7 +2,6 @@
 
 const PLACEHOLDER: &str = "[a private key was here]";
 
-/// The first and the last line of a key in PEM form.
 const PEM_BEGIN: &str = "-----BEGIN";
 const PEM_END: &str = "-----END";
 const PEM_LABEL: &str = "PRIVATE KEY-----";

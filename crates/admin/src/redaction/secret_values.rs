@@ -3,7 +3,6 @@
 
 use super::PLACEHOLDER;
 
-/// Parts of names that mark a secret.
 const SECRET_WORDS: [&str; 18] = [
     "password",
     "passwords",
@@ -105,12 +104,9 @@ fn next_name(text: &str) -> Option<(&str, &str, &str)> {
 
 /// The quotation mark at the end of a text, with the backslashes of JSON within JSON.
 fn opening_quote(text: &str) -> &str {
-    let prefix = text.strip_suffix(['"', '\'']).unwrap_or(text);
-    if prefix.len() == text.len() {
-        return "";
-    }
-    text.get(prefix.trim_end_matches('\\').len()..)
-        .unwrap_or_default()
+    let prefix = text.strip_suffix(['"', '\'']);
+    let quote = prefix.and_then(|it| text.get(it.trim_end_matches('\\').len()..));
+    quote.unwrap_or_default()
 }
 
 /// The text from the beginning of a secret, and where the secret ends.

@@ -11,7 +11,6 @@ pub use ledger::{Effect, Head, LeafRef, Outcome};
 /// A node's answer to one note. Its receipt must be verified before it is trusted.
 pub type NodeAnswer = proto::convert::answer::SubmitAnswer<NodeRefusal>;
 
-/// Why a note was not recorded.
 #[derive(Debug, Clone, PartialEq, Eq, Serialize, Deserialize)]
 pub struct NodeRefusal {
     /// The stable name of the reason.

@@ -62,6 +62,22 @@ impl Report {
             evidence: Vec::new(),
         }
     }
+
+    /// The submission as a chair sends it, without a channel or a voucher.
+    pub fn with_header(self, header: Header) -> Submission {
+        Submission {
+            header,
+            unit: self.unit,
+            seq: self.seq,
+            supersedes: self.supersedes,
+            channel: None,
+            voucher: None,
+            figures: Figures {
+                worksheet: self.worksheet,
+                evidence: self.evidence,
+            },
+        }
+    }
 }
 
 pub fn sign_report(
@@ -69,19 +85,7 @@ pub fn sign_report(
     report: Report,
     key: &SignerKey,
 ) -> Result<SignedNote, NoteError> {
-    let leaf = Leaf::from(Submission {
-        header,
-        unit: report.unit,
-        seq: report.seq,
-        supersedes: report.supersedes,
-        channel: None,
-        voucher: None,
-        figures: Figures {
-            worksheet: report.worksheet,
-            evidence: report.evidence,
-        },
-    });
-    sign(&leaf, &[key])
+    sign(&Leaf::from(report.with_header(header)), &[key])
 }
 
 /// A signed request to read, for figures under an embargo and for headquarters' own data.

@@ -40,7 +40,6 @@ const PING_INTERVAL: Duration = Duration::from_secs(5);
 /// How long a slow answer or a new leader is awaited by a caller that goes on without it, and by one that would fail.
 const SHORT_PATIENCE: Duration = Duration::from_secs(3);
 pub const LONG_PATIENCE: Duration = Duration::from_secs(20);
-/// The pause before the nodes are asked again.
 pub(crate) const ROUND_PAUSE: Duration = Duration::from_millis(250);
 
 /// Why the answer of a node was not used.

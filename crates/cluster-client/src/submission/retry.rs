@@ -23,7 +23,6 @@ use crate::clock::Clock;
 
 /// Sends a note to one node.
 pub trait Courier: Sync {
-    /// How many nodes there are to try.
     fn nodes(&self) -> usize;
 
     /// Sends the exact bytes of a note to the node at this place in the list and waits for the answer,

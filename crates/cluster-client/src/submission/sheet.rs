@@ -261,13 +261,11 @@ pub fn parse_as<T: DeserializeOwned>(text: &str) -> Result<T, BadSheet> {
 
 impl Game {
     pub fn to_raw(&self) -> Result<RawTie, BadSheet> {
-        let Game {
-            kind, by: chance, ..
-        } = self;
+        let Game { kind, by, .. } = self;
         let bad_kind = format!("a tie is `award`, `reduce` or `merge`, not `{kind}`");
         let kind = TieKind::parse(kind).ok_or(BadSheet(bad_kind))?;
-        let bad_chance = format!("a tie is settled by `coin`, `straws` or `cards`, not `{chance}`");
-        let chance = Chance::parse(chance).ok_or(BadSheet(bad_chance))?;
+        let bad_chance = format!("a tie is settled by `coin`, `straws` or `cards`, not `{by}`");
+        let chance = Chance::parse(by).ok_or(BadSheet(bad_chance))?;
         Ok(RawTie {
             kind,
             groups: self.groups.clone(),

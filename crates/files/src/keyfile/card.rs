@@ -246,7 +246,6 @@ fn to_bytes<const BYTES: usize>(symbols: &[u8]) -> Option<[u8; BYTES]> {
     bytes.strip_suffix(&[0])?.try_into().ok()
 }
 
-/// The product in GF(32).
 fn gf_mul(mut a: u8, b: u8) -> u8 {
     let mut product = 0;
     for bit in 0..5 {

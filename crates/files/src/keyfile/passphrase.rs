@@ -10,7 +10,6 @@ use pkcs8::der::zeroize::Zeroizing;
 
 use crate::keyfile::{Error, ExposedSecret, read_secret};
 
-/// The name of the service manager's credential.
 pub const SYSTEMD_CREDENTIAL: &str = "tally-passphrase";
 
 /// A passphrase; wiped from memory when dropped.
@@ -34,14 +33,13 @@ impl Passphrase {
         let line = line.strip_suffix('\r').unwrap_or(line);
         let is_valid = (Self::MIN_BYTES..=Self::MAX_BYTES).contains(&line.len())
             && !line.contains(['\n', '\r', '\0']);
-        if is_valid {
-            Ok(Self {
-                line: Zeroizing::new(line.to_owned()),
-                exposure: None,
-            })
-        } else {
-            Err(Error::BadPassphrase)
+        if !is_valid {
+            return Err(Error::BadPassphrase);
         }
+        Ok(Self {
+            line: Zeroizing::new(line.to_owned()),
+            exposure: None,
+        })
     }
 
     pub fn read(path: &Path) -> Result<Self, Error> {

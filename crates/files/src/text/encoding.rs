@@ -7,7 +7,6 @@ const WORKBOOK_MAGICS: [&[u8]; 2] = [b"PK\x03\x04", b"\xd0\xcf\x11\xe0"];
 
 #[derive(Debug, Clone, PartialEq, Eq, thiserror::Error)]
 pub enum NotText {
-    /// The file of a spreadsheet program or a word processor.
     #[error("this is a workbook or a document, not a text; save it as text or as `CSV UTF-8`")]
     Workbook,
     /// Letters in an encoding that the file does not name. Every code page has another letter for such a

@@ -70,12 +70,8 @@ pub fn without_exponent(text: &str) -> Option<String> {
         let (whole, rest) = digits.split_at_checked(places + 1)?;
         format!("{whole}.{rest}")
     };
-    Some(
-        plain_number
-            .trim_end_matches('0')
-            .trim_end_matches('.')
-            .to_owned(),
-    )
+    let trimmed = plain_number.trim_end_matches('0').trim_end_matches('.');
+    Some(trimmed.to_owned())
 }
 
 pub fn is_digits(text: &str) -> bool {

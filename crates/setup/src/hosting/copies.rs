@@ -2,7 +2,7 @@
 
 use std::path::Path;
 
-use admin::auditor::backup::{self, FileRetention, Inventory};
+use admin::auditor::backup::{self, Inventory};
 use admin::members::View;
 use cluster_client::clock::{Clock as _, SystemClock};
 use cluster_client::{CliResult, Exit, Narrator, OrFail, file_io, shell};
@@ -170,7 +170,7 @@ fn best_backup(folder: &Folder, warn: impl Fn(&str)) -> Option<Backup> {
     let files = folder.names_in(BACKUPS).into_iter().rev();
     for file in files.filter(|it| it.starts_with("tally-")) {
         let name = format!("{BACKUPS}/{file}");
-        match backup::read(&folder.path(&name), FileRetention::Discard) {
+        match backup::read(&folder.path(&name), None) {
             Ok(inventory) => return Some(Backup { name, inventory }),
             Err(error) => warn(&format!("the backup `{name}` cannot be used: {error}")),
         }

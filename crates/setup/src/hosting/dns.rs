@@ -47,7 +47,6 @@ impl DnsName {
         ipv4.chain(self.ipv6.iter().copied().map(IpAddr::from))
     }
 
-    /// Its only IPv4 address.
     pub(super) fn only_ipv4(&self) -> Option<Ipv4Addr> {
         self.ipv4.first().copied().filter(|_| self.ipv4.len() == 1)
     }

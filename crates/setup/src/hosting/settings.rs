@@ -13,7 +13,6 @@ use crate::folder::Folder;
 
 pub const HOSTING_FILE: &str = "hosting.toml";
 
-/// The copy of the Debian package in the election's folder.
 pub(super) const PACKAGE_FILE: &str = "tally.deb";
 
 /// Where the organiser's image has the package from which it was made.

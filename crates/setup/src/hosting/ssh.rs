@@ -8,7 +8,6 @@ use std::time::Duration;
 use cluster_client::shell;
 use tempfile::TempDir;
 
-/// The exit code of `ssh` for its own errors.
 const SSH_FAILED: i32 = 255;
 
 /// A login may print a greeting, so an answer begins after this line.
@@ -27,13 +26,12 @@ pub struct Ssh {
 }
 
 /// Why a command has failed, with the last lines that it printed.
-#[derive(Debug, derive_more::Display)]
+#[derive(Debug, thiserror::Error)]
+#[error("{0}")]
 pub enum SshError {
     Connection(String),
     Command(String),
 }
-
-impl std::error::Error for SshError {}
 
 impl From<io::Error> for SshError {
     fn from(error: io::Error) -> Self {

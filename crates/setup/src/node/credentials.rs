@@ -2,11 +2,10 @@
 
 use std::path::{Path, PathBuf};
 
-use admin::certificate;
-use admin::certificate::{Chain, ChainError, NodeName, peer_host, peer_uri};
+use admin::certificate::{self, Chain, ChainError, NodeName, peer_host, peer_uri};
 use cluster_client::{Advise, CliError, CliResult, Exit, Narrator, OrFail, file_io};
-use files::keyfile;
-use files::keyfile::{KeyFile, Passphrase};
+use files::keyfile::{self, KeyFile, Passphrase};
+use files::text::joined;
 use receipt::{Election, NodeId, NodeLine, Version};
 use tlog::UnixSeconds;
 
@@ -70,11 +69,8 @@ impl<'c> Credentials<'c> {
             files.push(NodeFile { name, path, text });
         }
         if !problems.is_empty() {
-            let searched_folders: Vec<String> =
-                folders.iter().map(|it| it.display().to_string()).collect();
-            let searched_folders = searched_folders.join(", ");
-            let hint =
-                format!("searched in {searched_folders}: give other folders with --from DIR");
+            let searched = joined(folders.iter().map(|it| it.display()), ", ");
+            let hint = format!("searched in {searched}: give other folders with --from DIR");
             return Err(refusal(id, &problems).why(hint));
         }
         Ok(Self {

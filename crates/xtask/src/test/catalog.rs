@@ -52,10 +52,8 @@ impl Test {
 /// The filterset of exactly these tests.
 pub(super) fn filter_of<'t>(tests: impl IntoIterator<Item = &'t Test>) -> String {
     let filter = |test: &Test| format!(" | binary_id({}) & test(={})", test.binary_id, test.name);
-    tests
-        .into_iter()
-        .map(filter)
-        .fold("none()".to_owned(), |all, one| all + &one)
+    let filters: String = tests.into_iter().map(filter).collect();
+    format!("none(){filters}")
 }
 
 /// Runs a command `cargo nextest list`, which compiles the programs.

@@ -8,9 +8,9 @@ use std::path::{Path, PathBuf};
 use anyhow::{Context, ensure};
 use serde::Deserialize;
 use xshell::{Shell, cmd};
+use xtask::workspace::Workspace;
 
 use super::Options;
-use super::targets::Workspace;
 use crate::lint::Check;
 use crate::lint::files::{self, Language};
 
@@ -127,11 +127,8 @@ impl<'r> Repository<'r> {
     fn files_of(&self, names: &[String]) -> anyhow::Result<Vec<String>> {
         let mut paths = Vec::new();
         for name in names {
-            if let Some((folder, _)) = self
-                .crates
-                .iter()
-                .find(|(_, crate_name)| *crate_name == name)
-            {
+            let mut crates = self.crates.iter();
+            if let Some((folder, _)) = crates.find(|(_, crate_name)| *crate_name == name) {
                 paths.push(folder.join("Cargo.toml").display().to_string());
                 continue;
             }
@@ -146,13 +143,8 @@ impl<'r> Repository<'r> {
                 self.shell,
                 "git ls-files --cached --others --exclude-standard"
             );
-            paths.extend(
-                list.arg("--")
-                    .args(found_path)
-                    .read()?
-                    .lines()
-                    .map(str::to_owned),
-            );
+            let listing = list.arg("--").args(found_path).read()?;
+            paths.extend(listing.lines().map(str::to_owned));
         }
         Ok(paths)
     }

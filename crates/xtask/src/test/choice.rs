@@ -87,27 +87,18 @@ impl ChosenTests {
         self.nextest_with(shell, action, self.profile, filter)
     }
 
-    pub(super) fn has_network_tests(&self) -> bool {
-        self.network_tests().next().is_some()
-    }
-
     /// Builds the programs that the tests of the whole system run.
     pub(super) fn build_programs(&self, shell: &Shell) -> anyhow::Result<()> {
-        if !self
-            .tests
-            .iter()
-            .any(|it| it.binary_id.starts_with("tests::"))
-        {
+        let is_system_test = |test: &Test| test.binary_id.starts_with("tests::");
+        if !self.tests.iter().any(is_system_test) {
             return Ok(());
         }
         let mut names = vec!["demo", "tally", "tally-node"];
         if self.profile != "first" {
             names.push("tally-witness");
         }
-        if self
-            .network_tests()
-            .any(|it| it.name.contains("::bench_of_"))
-        {
+        let is_bench = |test: &Test| test.name.contains("::bench_of_");
+        if self.network_tests().any(is_bench) {
             names.push("bench");
         }
         let programs = names.iter().map(|name| format!("--bin={name}"));
@@ -115,7 +106,7 @@ impl ChosenTests {
         Ok(build.arg("--example=check_sheets").quiet().run()?)
     }
 
-    fn network_tests(&self) -> impl Iterator<Item = &Test> {
+    pub(super) fn network_tests(&self) -> impl Iterator<Item = &Test> {
         self.tests
             .iter()
             .filter(|test| test.has_reason(NEEDS_NAMESPACES))

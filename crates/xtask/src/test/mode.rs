@@ -44,11 +44,8 @@ impl Mode {
             (options.quick, Self::Quick),
         ];
         let flagged = flags.into_iter().find(|(is_set, _)| *is_set);
-        let named_mode = options.only.map(Self::Only);
-        flagged
-            .map(|(_, mode)| mode)
-            .or(named_mode)
-            .unwrap_or(Self::FirstTier)
+        let otherwise = options.only.map_or(Self::FirstTier, Self::Only);
+        flagged.map_or(otherwise, |(_, mode)| mode)
     }
 
     /// A filterset of nextest. `default()` is the filter of the [profile](Self::profile).
@@ -119,7 +116,7 @@ impl Mode {
         cmd!(shell, "ops/pages tools").quiet().run()?;
         cmd!(shell, "ops/dev/verifier.sh build").quiet().run()?;
         if needs_system && self != Self::FirstTier {
-            cmd!(shell, "ops/dev/grafana.sh").quiet().run()?;
+            cmd!(shell, "tests/grafana/install.sh").quiet().run()?;
             if tools::prebuilt(shell, "mdbook").is_ok() {
                 cmd!(shell, "ops/manual").read()?;
             }

@@ -12,12 +12,10 @@ use xshell::Shell;
 
 use super::requirement::remedy;
 
-/// The number of slow tests that are listed.
 const SLOWEST: usize = 10;
 
 #[derive(Debug, Default)]
 pub(super) struct Summary {
-    /// Where the reports are.
     pub(super) folder: PathBuf,
     pub(super) notes: Vec<String>,
     /// The number of skipped tests for each reason.
@@ -69,7 +67,6 @@ impl Summary {
         })
     }
 
-    /// The path for the report of the next step.
     pub(super) fn next_report_path(&self) -> PathBuf {
         self.folder.join(format!("step-{}.xml", self.steps.len()))
     }
@@ -146,12 +143,8 @@ impl fmt::Display for Summary {
             writeln!(formatter, "failed: {name}")?;
         }
         for (reason, count) in &self.skipped {
-            let remedy = remedy(reason).map(|text| format!("; {text}"));
-            writeln!(
-                formatter,
-                "{count} skipped: {reason}{}",
-                remedy.unwrap_or_default()
-            )?;
+            let remedy = remedy(reason).map_or_default(|text| format!("; {text}"));
+            writeln!(formatter, "{count} skipped: {reason}{remedy}")?;
         }
         let failed = self.failed.len();
         let skipped: u64 = self.skipped.values().sum();

@@ -2,8 +2,8 @@
 
 use std::collections::BTreeSet;
 
-use serde::Deserialize;
-use xshell::{Shell, cmd};
+use xshell::Shell;
+use xtask::workspace::{Package, Workspace};
 
 use super::mode::{Mode, Subject};
 
@@ -22,36 +22,6 @@ const BEYOND_FIRST: [&str; 9] = [
     "tests::released",
     "tests::simulation",
 ];
-
-/// The part of `cargo metadata` that is read here.
-#[derive(Debug, Deserialize)]
-pub(super) struct Workspace {
-    pub(super) packages: Vec<Package>,
-}
-
-#[derive(Debug, Deserialize)]
-pub(super) struct Package {
-    pub(super) name: String,
-    pub(super) manifest_path: std::path::PathBuf,
-    targets: Vec<Target>,
-}
-
-#[derive(Debug, Deserialize)]
-struct Target {
-    name: String,
-    kind: Vec<String>,
-    test: bool,
-}
-
-impl Workspace {
-    pub(super) fn read(shell: &Shell) -> anyhow::Result<Self> {
-        let metadata = cmd!(
-            shell,
-            "cargo metadata --locked --no-deps --format-version=1"
-        );
-        Ok(serde_json::from_str(&metadata.read()?)?)
-    }
-}
 
 /// Cargo's options for the programs that may have a test of this run.
 pub(super) fn of(shell: &Shell, mode: Mode, filter: &str) -> anyhow::Result<Vec<String>> {
@@ -89,6 +59,8 @@ pub(super) fn always_compiles(mode: Mode, binary_id: &str) -> bool {
 
 #[cfg(test)]
 mod tests {
+    use xshell::cmd;
+
     use super::*;
 
     fn shell() -> Shell {

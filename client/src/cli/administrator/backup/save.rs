@@ -83,11 +83,8 @@ impl SaveBackup {
         let (inventory, _) = backup::save(output, &sources, &election, &self.out).await?;
         drop(progress);
         // The rules alone have decided who may read the file.
-        let embargo = self
-            .reader
-            .embargo_or_not_checked(&self.remote.network)
-            .await;
-        if embargo == Embargo::InForce {
+        let network = &self.remote.network;
+        if self.reader.embargo_or_not_checked(network).await == Embargo::InForce {
             warn(
                 "the backup has all figures, and they are under embargo: give it only to people who may read them",
             );

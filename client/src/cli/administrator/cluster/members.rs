@@ -30,13 +30,7 @@ const SETTLE_TIMEOUT: Duration = Duration::from_millis(500);
 #[derive(Debug, Args)]
 pub(crate) struct OrderOptions {
     /// An administrator's secret key. Repeat it if two must sign.
-    #[arg(
-        long = "key",
-        env = "TALLY_KEY",
-        value_name = "FILE",
-        required = true,
-        hide_env_values = true
-    )]
+    #[arg(long = "key", env = "TALLY_KEY", value_name = "FILE", required = true)]
     keys: Vec<PathBuf>,
     /// The address of a node that is not in `TALLY_NODES`, such as a spare's. Repeat it for each.
     #[arg(id = "at", long = "at", value_name = "HOST:PORT")]

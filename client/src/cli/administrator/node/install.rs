@@ -85,8 +85,7 @@ impl InstallNode {
     pub(super) fn run(self, output: Output) -> CliResult {
         let etc = EtcFolder::open(&self.root)?;
         etc.require_absent(self.id.as_str())?;
-        let verified_election = trust::open_bundle(&self.trust)?;
-        let election = &verified_election.election;
+        let election = &trust::open_bundle(&self.trust)?.election;
         let opens = election.latest_version().manifest().opens_at;
         let node = NodeSettings {
             id: &self.id,

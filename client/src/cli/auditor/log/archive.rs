@@ -16,7 +16,6 @@ use crate::cli::shared::args::NetworkAndBundleFlags;
 use crate::cli::shared::read_key::Embargo;
 use crate::cli::shared::{CliResult, Exit, OrFail, Output, ReadKeyFlag, describe, file_io, warn};
 
-/// How many replaced files the warning names.
 const MAX_NAMED_FILES: usize = 10;
 
 /// Write the log, its bundle and the results page to a folder, or continue one.

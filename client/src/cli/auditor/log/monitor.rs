@@ -67,16 +67,14 @@ impl Monitor {
     pub(super) async fn run(self, output: Output) -> CliResult {
         let fingerprint =
             source::expected_fingerprint(&self.remote.bundle_flags, Some(&self.folder))?;
-        let sources = source::sources(output, &self.from, &self.remote.network, &self.reader)?;
-        let witnesses = source::web_servers(&self.witness, &self.remote.network)?;
+        let network = &self.remote.network;
+        let sources = source::sources(output, &self.from, network, &self.reader)?;
+        let witnesses = source::web_servers(&self.witness, network)?;
         let (bundle, election) =
             fetch_bundle(&sources, fingerprint, ActivationProof::ByReceipt).await?;
         file_io::make_folder(&self.folder)?;
         let _lock = file_io::lock_folder(&self.folder)?;
-        let embargo = self
-            .reader
-            .embargo_or_not_checked(&self.remote.network)
-            .await;
+        let embargo = self.reader.embargo_or_not_checked(network).await;
         if embargo != Embargo::Absent {
             file_io::restrict_folder(&self.folder)?;
             output.say("only you can open the folder; after the release, `tally log archive` opens it to others");

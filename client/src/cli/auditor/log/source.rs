@@ -9,9 +9,9 @@ use admin::auditor::log::sizes::LogSizes;
 use admin::auditor::log::source::{LogLocation, WebSource};
 use receipt::{Bundle, Election, Fingerprint};
 
-use crate::cli::shared::args::{BundleFlags, NetworkFlags};
 use crate::cli::shared::{
-    CliError, CliResult, Exit, OrFail, Output, Progress, ReadKeyFlag, file_io, trust, warn,
+    BundleFlags, CliError, CliResult, Exit, NetworkFlags, OrFail, Output, Progress, ReadKeyFlag,
+    file_io, trust, warn,
 };
 
 pub(super) fn is_web_address(from: &str) -> bool {
@@ -89,7 +89,6 @@ pub(in crate::cli) fn expected_fingerprint(
 
 /// Shows that a `step` with the whole log, such as `verifying`, is still running.
 pub(in crate::cli) fn progress(output: Output, step: &str, election: &Election) -> Progress {
-    let precincts = election.latest_version().roster().real_units().count();
-    let label = format!("{step} the log of");
-    Progress::start(output, &label, precincts, "precincts")
+    let roster = election.latest_version().roster();
+    Progress::for_precincts(output, &format!("{step} the log of"), roster)
 }

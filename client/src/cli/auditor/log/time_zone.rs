@@ -10,9 +10,8 @@ use jiff::tz::TimeZone;
 use serde::Deserialize;
 
 use super::source;
-use crate::cli::shared::args::NetworkFlags;
 use crate::cli::shared::zone_flag::parse_zone;
-use crate::cli::shared::{CliError, CliResult, Exit};
+use crate::cli::shared::{CliError, CliResult, Exit, NetworkFlags};
 
 /// The file of an archive with the zone's name. It is not signed.
 pub(in crate::cli) const FILE: &str = "time-zone";

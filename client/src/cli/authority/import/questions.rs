@@ -10,7 +10,6 @@ use crate::cli::shared::contests::{delegate_plans, how_won_lines};
 use crate::cli::shared::dialogue::{Alternative, Dialogue};
 use crate::cli::shared::{CliResult, Joined, Output, args, names, warn};
 
-/// The number of left-out lines that are listed one by one.
 const MAX_LISTED: usize = 5;
 
 pub(super) fn template_parser() -> impl TypedValueParser<Value = NightTemplate> {

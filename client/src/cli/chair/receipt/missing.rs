@@ -14,7 +14,6 @@ use tlog::{LeafIndex, SignedCheckpoint};
 pub(super) struct MissingSignatures {
     /// How many nodes the level needs.
     needed: usize,
-    /// Addresses that did not answer.
     no_answer: Vec<String>,
     /// Nodes that have not signed. It is empty if enough have.
     nodes: Vec<String>,

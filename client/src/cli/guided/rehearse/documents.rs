@@ -3,7 +3,6 @@
 
 use std::path::PathBuf;
 
-use ::print::pdf::Paper;
 use axum::Router;
 use axum::response::Html;
 use axum::routing::get;
@@ -17,7 +16,6 @@ use crate::cli::block_on;
 use crate::cli::guided::print;
 use crate::cli::headquarters::cards;
 use crate::cli::shared::card_addresses::CardAddresses;
-use crate::cli::shared::paper_size::PaperSize;
 use crate::cli::shared::{CliResult, Output, ReadKeyFlag, amendments, installed_docs};
 
 pub(super) const MANUAL_PATH: &str = "manual";
@@ -70,10 +68,7 @@ pub(super) fn draw(
     addresses: &CardAddresses,
 ) -> CliResult<()> {
     let folder = &rehearsal.folder;
-    let paper = match rehearsal.settings.paper {
-        Paper::A4 => PaperSize::A4,
-        Paper::Letter => PaperSize::Letter,
-    };
+    let paper = rehearsal.settings.paper;
     let remove = |files: &[&str]| files.iter().try_for_each(|file| folder.remove(file));
     let inputs = print_inputs(rehearsal, addresses);
     folder.run_if_changed("print", &inputs, || {

@@ -18,7 +18,6 @@ use crate::cli::shared::{
     CliError, CliResult, Exit, Joined, OrFail, Output, container, file_io, input_files, secrets,
 };
 
-/// The file that marks a holder's folder.
 pub(super) const MARKER_FILE: &str = "holder.toml";
 
 #[derive(Debug, Serialize, Deserialize)]

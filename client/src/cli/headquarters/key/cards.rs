@@ -56,7 +56,7 @@ pub(super) struct CardLayout {
     paper: PaperSize,
     /// The address of the pages, such as `https://report.example`. The code on a card then opens the chairs' page with
     /// the card's key.
-    #[arg(long, env = "TALLY_PAGES", hide_env_values = true, value_name = "URL", value_parser = parse_web_address)]
+    #[arg(long, env = "TALLY_PAGES", value_name = "URL", value_parser = parse_web_address)]
     pub(super) pages: Option<String>,
     #[command(flatten)]
     second_pages: SecondPagesFlag,

@@ -29,7 +29,6 @@ const FIRST_LINE: &str = "tally backup 1";
 #[derive(Debug, Clone, PartialEq, Eq)]
 pub struct Inventory {
     pub election: ElectionId,
-    /// The night, or a rehearsal of it.
     pub kind: ElectionKind,
     /// The hash of its first manifest.
     pub genesis: Hash,

@@ -19,15 +19,6 @@ use crate::auditor::log::folder::{BUNDLE_FOLDER, CHECKPOINT_FILE, Folder, TILE_P
 /// The largest inventory: that of a hundred million leaves.
 const MAX_INVENTORY_BYTES: u64 = 128 << 20;
 
-/// What to do with the files while they are read.
-#[derive(Debug, Clone, Copy)]
-pub enum FileRetention<'p> {
-    /// They are only checked.
-    Discard,
-    /// They are written into this folder, which should be in memory.
-    Write(&'p Folder),
-}
-
 #[derive(Debug, thiserror::Error)]
 pub enum ReadError {
     #[error(transparent)]
@@ -38,7 +29,6 @@ pub enum ReadError {
 
 #[derive(Debug, Clone, Copy, PartialEq, Eq, thiserror::Error)]
 pub enum Damage {
-    /// The backup ends within this part.
     #[error("the backup is cut off here")]
     Truncated,
     #[error("the bytes before its contents are damaged")]
@@ -82,13 +72,13 @@ impl Damage {
     }
 }
 
-/// Reads all of a backup. If it fails, the files that were written must not be used.
-pub fn read(file: &Path, retention: FileRetention<'_>) -> Result<Inventory, ReadError> {
+/// Reads all of a backup, into a folder in memory if one is given. If it fails, that folder must not be used.
+pub fn read(file: &Path, destination: Option<&Folder>) -> Result<Inventory, ReadError> {
     let mut reader = Reader::open(file)?;
     let inventory = reader.inventory()?;
     for item in &inventory.files {
         let bytes = reader.item(item)?;
-        if let FileRetention::Write(folder) = retention {
+        if let Some(folder) = destination {
             folder.write(&item.path, &bytes)?;
         }
     }
@@ -107,10 +97,8 @@ pub fn read_inventory(file: &Path) -> Result<Inventory, ReadError> {
     Reader::open(file)?.inventory()
 }
 
-/// The name of the last two blocks in errors.
 const TRAILER_NAME: &str = "end";
 
-/// The first bytes of a file that was compressed with gzip.
 const GZIP_MAGIC: &[u8] = &[0x1f, 0x8b];
 
 /// The bytes that were saved, decompressed if necessary.

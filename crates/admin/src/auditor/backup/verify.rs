@@ -7,7 +7,7 @@ use receipt::{Election, Fingerprint};
 use serde::Serialize;
 
 use super::inventory::Inventory;
-use super::read::{FileRetention, ReadError, read, read_inventory};
+use super::read::{ReadError, read, read_inventory};
 use crate::auditor::log::folder::Folder;
 use crate::auditor::log::folder_bundle;
 use crate::auditor::log::verify::{ValidLog, verify as verify_log, verify_failure};
@@ -46,14 +46,13 @@ impl VerifiedBackup {
 
 /// Checks the hashes of a backup's files, and nothing else.
 pub fn inspect(file: &Path) -> CliResult<Inventory> {
-    read(file, FileRetention::Discard).map_err(|error| read_failure(file, &error))
+    read(file, None).map_err(|error| read_failure(file, &error))
 }
 
 /// Without a fingerprint, this does not prove whose election it is.
 pub fn verify(file: &Path, fingerprint: Option<Fingerprint>) -> CliResult<VerifiedBackup> {
     let folder = Folder::in_memory(file);
-    let inventory =
-        read(file, FileRetention::Write(&folder)).map_err(|error| read_failure(file, &error))?;
+    let inventory = read(file, Some(&folder)).map_err(|error| read_failure(file, &error))?;
     expect_election(file, &inventory, fingerprint)?;
     let failure = |error| verify_failure(file, &error);
     let (bundle, election) = folder_bundle::open(&folder, fingerprint).map_err(failure)?;

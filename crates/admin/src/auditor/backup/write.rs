@@ -10,7 +10,7 @@ use receipt::{Election, Fingerprint};
 use tlog::{UnixSeconds, sha256};
 
 use super::inventory::{INVENTORY, Inventory, ListedFile};
-use super::read::{FileRetention, read};
+use super::read::read;
 use super::tar;
 use crate::auditor::log::archive::Archive;
 use crate::auditor::log::download::{ActivationProof, download_longest};
@@ -46,7 +46,7 @@ pub fn write(
     super::keep::remove_leftovers(files::whole::folder_of(file));
     let backup = file_io::begin_file(file, &[], access)?;
     pack(folder, &backup, &inventory).map_err(unwritten)?;
-    read(backup.path(), FileRetention::Discard)
+    read(backup.path(), None)
         .or_fail(Exit::Failed, format!("{NOT_SAVED}: it cannot be read back"))?;
     backup.finish().map_err(unwritten)?;
     Ok(inventory)

@@ -12,7 +12,7 @@ use std::sync::atomic::{AtomicU64, Ordering};
 use cluster_client::answer::NodeFailure;
 use cluster_client::bundle;
 use futures::stream::{self, StreamExt as _};
-use receipt::leaf::Amend;
+use receipt::leaf::LeafKind;
 use receipt::{Bundle, Election, UnverifiedReceipt};
 use tlog::{
     EntryBundle, Hash, LeafIndex, Origin, SignedCheckpoint, TILE_WIDTH, Tile, TreeSize, leaf_hash,
@@ -44,7 +44,6 @@ pub struct Archive {
     checkpoint: Option<SignedCheckpoint>,
 }
 
-/// The result of following a source.
 #[derive(Debug)]
 pub enum ArchiveUpdate {
     /// Leaves were added: those from `from` to the tree's new size.
@@ -74,7 +73,6 @@ pub enum ArchiveError {
         "the folder has the log `{ours}`; the source has `{theirs}`, which needs its own folder"
     )]
     Recovered { ours: Origin, theirs: Origin },
-    /// The folder cannot be written.
     #[error("write the archive")]
     Disk(#[from] io::Error),
     #[error("pack the bundle: {0}")]
@@ -327,7 +325,8 @@ impl Archive {
             // `verify` names a damaged file. It must not keep the archive from growing.
             let entries = self.folder.entries(&file).unwrap_or_default();
             let entries = file.leaves().zip(entries);
-            for (index, entry) in entries.filter(|(_, entry)| Amend::has_heading(entry)) {
+            for (index, entry) in entries.filter(|(_, entry)| LeafKind::Amend.is_heading_of(entry))
+            {
                 let leaf = LeafIndex::new(index);
                 let name = format!("{BUNDLE_FOLDER}/{}", bundle::amendment_name(leaf));
                 self.folder
@@ -368,7 +367,6 @@ fn misbehaved(what: &str) -> ArchiveError {
     ArchiveError::Source(NodeFailure::Misbehaved(what.to_owned()))
 }
 
-/// What to do with leaves that were written without a checkpoint.
 #[derive(Debug, Clone, Copy, PartialEq, Eq)]
 enum LeftoverLeaves {
     Reuse,

@@ -14,7 +14,6 @@ use super::source::LogLocation;
 /// The file with the newest checkpoint whose leaves could not be read.
 pub(super) const FILE: &str = "checkpoint-under-embargo";
 
-/// What the monitor says of two checkpoints that no proof connects.
 pub(super) const NO_PROOF_TEXT: &str = "cannot be shown to be one log";
 
 /// The largest checkpoint in the folder, with or without its leaves.

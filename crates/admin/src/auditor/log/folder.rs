@@ -18,7 +18,6 @@ use super::state::entry_bundle_of;
 
 pub const CHECKPOINT_FILE: &str = "checkpoint";
 
-/// The folder of manifests and of the files they name.
 pub const BUNDLE_FOLDER: &str = "bundle";
 
 /// The folder of the published results, which `tally log archive` computes from the leaves.
@@ -47,7 +46,6 @@ pub(super) enum Change {
 /// `file` is the path in the folder.
 #[derive(Debug, thiserror::Error)]
 pub enum FileError {
-    /// It does not exist, or reading it failed.
     #[error("`{file}` cannot be read")]
     Unreadable { file: String, source: io::Error },
     /// It, or a file that it depends on, lacks its end. That does not show that signed content is wrong.

@@ -5,7 +5,7 @@
 use std::collections::BTreeMap;
 
 use cluster_client::bundle;
-use receipt::leaf::{Amend, UnknownKind};
+use receipt::leaf::{LeafKind, UnknownKind};
 use receipt::{Bundle, Election, Fingerprint, Leaf, Manifest, UnverifiedReceipt};
 use tlog::{LeafIndex, SignedCheckpoint, SignedNote};
 
@@ -107,10 +107,8 @@ fn with_leaf_indices(bundle: &Bundle, tree: &HashTree) -> Bundle {
     copy
 }
 
-/// The ending of the names of manifests.
 const NOTE: &str = ".note";
 
-/// The ending of the names of their receipts.
 pub(super) const RECEIPT_SUFFIX: &str = ".receipt";
 
 /// The manifests, ascending by version. Two can have the same number: a version that was lost, and the one that
@@ -167,7 +165,7 @@ fn receipts(
             let election = &manifest.header.election;
             UnknownKind::of(receipt.entry(), election, &manifest_note.text_hash()).is_some()
         });
-        let is_of_manifest = !is_of_later_kind && !Amend::has_heading(receipt.entry());
+        let is_of_manifest = !is_of_later_kind && !LeafKind::Amend.is_heading_of(receipt.entry());
         if is_of_manifest && !files.values().any(|file| file == receipt.entry()) {
             let what = format!("it is not leaf {index} of the log");
             return Err(bundle_file_error(&name.replace(RECEIPT_SUFFIX, NOTE), what));

@@ -3,6 +3,7 @@
 use std::collections::BTreeSet;
 
 use cluster_client::answer::NodeFailure;
+use files::text::joined;
 use proto::health::Cause;
 use proto::v1::NodeStatus;
 
@@ -72,8 +73,7 @@ pub(super) fn self_test_row(view: &View) -> Row {
         // A test may be some seconds old, so it is no proof for a node that has failed since.
         let nodes = view.statuses().filter(|it| it.ready || !result);
         let nodes = nodes.filter(|it| it.path_works == Some(result));
-        let names: Vec<&str> = nodes.map(|it| it.node.as_str()).collect();
-        names.join(", ")
+        joined(nodes.map(|it| &it.node), ", ")
     };
     let failed_nodes = nodes_with(false);
     let passed_nodes = nodes_with(true);
@@ -121,8 +121,7 @@ fn responding_panel(
         None => "Certificate has expired".to_owned(),
     });
     let version = Some(format!("version {}", status.version));
-    let line =
-        |parts: [Option<String>; 2]| parts.into_iter().flatten().collect::<Vec<_>>().join(" · ");
+    let line = |parts: [Option<String>; 2]| joined(parts.into_iter().flatten(), " · ");
     let lines = vec![line([flush, free_space]), line([certificate, version])];
     badge.panel(&status.node, lines)
 }

@@ -1,7 +1,10 @@
 //! The charts of the last hour. Horizontal places are percentages, so that a chart fits any width and its text keeps
 //! its size.
 
+use std::collections::BTreeSet;
+
 use caucus::with_commas;
+use files::text::joined;
 use maud::{Html, html};
 
 use crate::health::history::CHART_MINUTES;
@@ -66,20 +69,13 @@ pub(super) fn render(
             // Several labels would cover each other.
             @if let Some(stop) = stops.clone().next_back() {
                 @let (anchor, gap) = if column(stop) < CHART_MINUTES / 2 { ("start", 4) } else { ("end", -4) };
-                text.stop x=(x_percent(column(stop), 5)) dx=(gap) y="13" text-anchor=(anchor) { (stopped_nodes(stop)) " stopped answering" }
+                text.stop x=(x_percent(column(stop), 5)) dx=(gap) y="13" text-anchor=(anchor) { (joined(BTreeSet::from_iter(&stop.stopped_nodes), ", ")) " stopped answering" }
             }
             @for (x, anchor, label) in [("0", "start", start_label.as_str()), ("50%", "middle", middle_label), ("100%", "end", "now")] {
                 text x=(x) y=(BOTTOM + 18) text-anchor=(anchor) { (label) }
             }
         }
     }
-}
-
-fn stopped_nodes(minute: &ChartMinute) -> String {
-    let mut names = minute.stopped_nodes.clone();
-    names.sort();
-    names.dedup();
-    names.join(", ")
 }
 
 /// A place within a minute's column, in tenths of its width.

@@ -1,15 +1,14 @@
 //! Whether alerts reach a person. The path from the nodes to Alertmanager is read from the two programs. Only a person
 //! can prove the rest: a test alert carries a code, which the person on call reads back.
 
-use std::collections::BTreeMap;
-
 use cluster_client::clock::{Clock as _, SystemClock};
 use files::dates::timestamp;
 use headquarters::readiness::{Check, Topic};
 use proto::v1::NodeStatus;
 use reqwest::Url;
+use serde::Deserialize;
 use serde::de::IgnoredAny;
-use serde::{Deserialize, Serialize};
+use serde_json::{Value, json};
 use tlog::UnixSeconds;
 
 use crate::health::monitoring::ApiClient;
@@ -17,7 +16,6 @@ use crate::health::observation::Comparison;
 
 const HOUR: u64 = 3_600;
 
-/// For how many hours the code of a test alert counts.
 const CODE_VALID_HOURS: u64 = 24;
 
 /// How long a test alert fires. It ends before the pager's route repeats it.
@@ -140,33 +138,21 @@ impl Silence {
     }
 }
 
-#[derive(Serialize)]
-#[serde(rename_all = "camelCase")]
-struct Alert {
-    labels: BTreeMap<&'static str, String>,
-    annotations: BTreeMap<&'static str, String>,
-    starts_at: String,
-    ends_at: String,
-}
-
-fn test_alert(node: &NodeStatus, sender: Option<&str>, now: u64) -> Alert {
+fn test_alert(node: &NodeStatus, sender: Option<&str>, now: u64) -> Value {
     let code = alert_code(&node.genesis, sender, now / HOUR);
     let sender_suffix = sender_suffix(sender);
     let election = &node.election;
     let summary = format!("A test of the alerts of {election}{sender_suffix}. The code is {code}.");
     let description =
         "Nothing is wrong. Give the code to the person who checks that the election is ready.";
-    Alert {
-        labels: BTreeMap::from([
-            ("alertname", "TallyTestAlert".to_owned()),
-            ("severity", "page".to_owned()),
-            // With the same labels Alertmanager would not send a second test.
-            ("sent", now.to_string()),
-        ]),
-        annotations: [("summary", summary), ("description", description.into())].into(),
-        starts_at: timestamp(UnixSeconds::new(now)).to_string(),
-        ends_at: timestamp(UnixSeconds::new(now.saturating_add(TEST_ALERT_SECONDS))).to_string(),
-    }
+    let time = |seconds| timestamp(UnixSeconds::new(seconds)).to_string();
+    json!({
+        // With the same labels Alertmanager would not send a second test.
+        "labels": { "alertname": "TallyTestAlert", "sent": now.to_string(), "severity": "page" },
+        "annotations": { "description": description, "summary": summary },
+        "startsAt": time(now),
+        "endsAt": time(now.saturating_add(TEST_ALERT_SECONDS)),
+    })
 }
 
 fn sender_suffix(sender: Option<&str>) -> String {
@@ -203,7 +189,6 @@ fn alert_code(genesis: &[u8], sender: Option<&str>, hour: u64) -> u32 {
 #[cfg(test)]
 mod tests {
     use headquarters::readiness::State;
-    use serde_json::json;
 
     use super::*;
 

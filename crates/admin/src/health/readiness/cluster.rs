@@ -1,6 +1,7 @@
 //! Turns the doctor's checks into two items of the checklist. Before the night a warning counts as missing.
 
 use cluster_client::connection::NodeAddress;
+use files::text::joined;
 use headquarters::readiness::{Check, Topic};
 
 use crate::health::checks::{CheckName, Severity};
@@ -31,8 +32,7 @@ pub(super) fn check_nodes(checkup: &Checkup, view: &View) -> Check {
         return Check::not_checked(Topic::Nodes, &line.message, remedy);
     }
     let voters = health::members(view).iter().filter(|it| it.voter);
-    let ids: Vec<&str> = voters.map(|it| it.name.as_str()).collect();
-    let ids = ids.join(", ");
+    let ids = joined(voters.map(|it| &it.name), ", ");
     let message = format!("{headline}: {ids} pass every check of `tally doctor`");
     let caveat = "that they have separate power and networks";
     Check::proven(Topic::Nodes, message, caveat)
@@ -46,10 +46,9 @@ pub(super) fn check_phones(lines: &[CheckLine], page_hosts: &[NodeAddress]) -> O
         let remedy = line.remedy.as_deref().unwrap_or_default();
         return Some(Check::missing(Topic::Phones, &line.message, remedy));
     }
-    let names: Vec<&str> = page_hosts.iter().map(NodeAddress::as_str).collect();
     let message = format!(
         "{} has a valid certificate of an authority that this machine trusts, and serves this version's scripts",
-        names.join(", ")
+        joined(page_hosts.iter().map(NodeAddress::as_str), ", ")
     );
     let caveat = if page_hosts.len() > 1 {
         "that the cards have these addresses, or that mobile networks reach them"

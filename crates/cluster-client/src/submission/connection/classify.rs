@@ -14,6 +14,7 @@ use crate::cause;
 /// How long to wait for a busy node that gives no time.
 const BUSY_PAUSE: Duration = Duration::from_millis(250);
 
+#[expect(clippy::wildcard_enum_match_arm, reason = "gRPC's codes are fixed")]
 pub(super) fn classify_status(status: &tonic::Status) -> NodeFailure {
     let message = status.message();
     let unavailable = || NodeFailure::Unavailable(cause::sanitise(message));
@@ -29,18 +30,7 @@ pub(super) fn classify_status(status: &tonic::Status) -> NodeFailure {
         Code::NotFound => NodeFailure::UnknownName(cause::sanitise(message)),
         Code::ResourceExhausted => NodeFailure::Busy(requested_pause(status)),
         Code::DeadlineExceeded | Code::Cancelled => NodeFailure::TimedOut,
-        Code::Ok
-        | Code::Unknown
-        | Code::InvalidArgument
-        | Code::AlreadyExists
-        | Code::PermissionDenied
-        | Code::FailedPrecondition
-        | Code::Aborted
-        | Code::OutOfRange
-        | Code::Unimplemented
-        | Code::Internal
-        | Code::DataLoss
-        | Code::Unauthenticated => NodeFailure::Misbehaved(with_request_id(status)),
+        _ => NodeFailure::Misbehaved(with_request_id(status)),
     }
 }
 

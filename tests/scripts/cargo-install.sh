@@ -2,7 +2,7 @@
 # Checks `cargo install` from a git URL: installs the last commit, deletes Cargo's checkout, starts `tally rehearse`
 # and fetches the chair's page with its scripts. Compiled dependencies are kept for the next run.
 #
-#   ops/dev/cargo-install.sh [PORT]   the first of the rehearsal's ports on 127.0.0.1; the default is 17400
+#   tests/scripts/cargo-install.sh [PORT]   the first of the rehearsal's ports on 127.0.0.1; the default is 17400
 set -euo pipefail
 cd "$(dirname "$0")/../.."
 

@@ -1,5 +1,5 @@
 #!/usr/bin/env bash
-# Installs Grafana's library for the test of the dashboards (tests/grafana), once for each version of its lock file.
+# Installs Grafana's library for the test of the dashboards, once for each version of its lock file.
 set -euo pipefail
 cd "$(dirname "$0")/../.."
 . ops/dev/node.sh
