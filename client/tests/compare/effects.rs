@@ -1,6 +1,6 @@
 //! The effect of differences, and their order.
 
-use caucus::{ElectionRules, Roster, Worksheet};
+use caucus::{ElectionRules, Roster, UnitKind, Worksheet};
 use import::comparison::{Comparison, PublishedSheets, Shift};
 use proto::v1::{ResultsSnapshot, UnitResult};
 
@@ -13,7 +13,18 @@ const HEADER: &str =
 fn results(rules: &ElectionRules, roster: &Roster, text: &str) -> ResultsSnapshot {
     let units = read(rules, roster, text, None).unwrap().0.units.into_iter();
     let zeros = Worksheet::new(rules.cells().map(|cell| (cell, 0)), Vec::new());
-    let rows = units.map(|(unit, cells)| unit_result(rules, &unit, &zeros.clone().with(cells)));
+    let rows = units.map(|(unit, cells)| {
+        let voters = match roster.unit(&unit).unwrap().kind {
+            UnitKind::Precinct { size, .. } => size,
+            UnitKind::Satellite { .. } => None,
+        };
+        let row = unit_result(rules, &unit, &zeros.clone().with(cells));
+        UnitResult {
+            voters,
+            elects: voters.unwrap_or(row.elects),
+            ..row
+        }
+    });
     snapshot(rows.collect())
 }
 

@@ -243,7 +243,10 @@ fn search_records_every_act_that_is_allowed() {
     let mut search = Search::after(&stage, &[]);
     let acts = SearchAct::all();
     let mut missing = acts.clone();
-    for seed in 0..300 {
+    for seed in 0..1_500 {
+        if seed >= 300 && missing.len() <= 2 {
+            break;
+        }
         search.random_walk(seed, &acts, |_| ());
         missing.retain(|act| search.path.iter().all(|(recorded, _)| recorded != act));
         search.back_to(0);

@@ -21,7 +21,7 @@ const FORGERIES = [
   },
   ({ national: { reported: [row] = [] } }) => row && Object.assign(row, { delegates: row.delegates + 1 }),
   (file) => Object.assign(file, { national_being_checked: { ...file.national_being_checked, "at-large": 10_001 } }),
-  ({ outcome }) => Object.assign(outcome, { not_final: outcome.not_final?.slice(1) ?? ["in_doubt"] }),
+  ({ outcome }) => Object.assign(outcome, { not_final: outcome.is_final ? ["in_doubt"] : outcome.not_final.slice(1) }),
   ({ units: [unit] }) => unit && Object.assign(unit, { standing: unit.standing === "held" ? "received" : "held" }),
   ({ units: [{ head } = {}] }) => head && Object.assign(head, { seq: head.seq + 1 }),
 ];
