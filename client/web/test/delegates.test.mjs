@@ -139,7 +139,7 @@ test("a correction upholds its dispute, and page, statement and /check have one 
   await upholdAndCorrect();
   const unit = JSON.parse(tally("trace P-1 --json"));
   assert.match(JSON.stringify(unit), /"standing":"verified"/);
-  assert.match(tally("outlook"), /Di Ash 7, Bo Elm 3\. No question is open/);
+  assert.match(tally("outlook"), /Di Ash 7, Bo Elm 3\. No precinct is open/);
 
   tally(`close --reason done ${night.both("publisher")}`);
   tally(`certify ${night.both("publisher")}`);

@@ -109,8 +109,8 @@ pub use outlook::{
     UnitInput, lead_and_delegates_can_change, outlook,
 };
 pub use phrases::{
-    count_with_noun, count_with_plural, list_in_words, name_with_withdrawal, with_commas,
-    with_full_stops,
+    count_with_noun, count_with_plural, delegate_count, list_in_words, name_with_withdrawal,
+    with_commas, with_full_stops,
 };
 pub use published_checks::{
     PublishedFigure, PublishedRow, SiteExplanation, changed_after_publication, empty_row_finding,

@@ -13,7 +13,7 @@ use alloc::string::{String, ToString};
 use alloc::vec::Vec;
 
 use crate::id::{DistrictId, GroupId};
-use crate::phrases::list_in_words;
+use crate::phrases::{delegate_count, list_in_words};
 use crate::quantity::Delegates;
 use crate::results::{ResultRow, Results};
 use crate::roster::{Roster, Unit};
@@ -70,6 +70,11 @@ impl NationalDelegates {
     /// A group's seats in all allocations, without open seats.
     pub fn seats_of(&self, group: &GroupId) -> Delegates {
         Delegates::sum(self.allocations().map(|it| it.seats_of(group)))
+    }
+
+    /// A group's seats as they are printed. They are a minimum while any is in doubt.
+    pub fn count_in_words(&self, group: &GroupId) -> String {
+        delegate_count(self.seats_of(group).get(), self.seats_in_doubt().get() > 0)
     }
 
     /// Every allocation: the districts, at large, party leaders.

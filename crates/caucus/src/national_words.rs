@@ -150,7 +150,7 @@ impl Ranking {
             let text = format!("{name} takes all {total}, with {share}% of the votes");
             (takes_all_kind, vec![share], text)
         } else {
-            let seats = |line: &&Line| delegates.seats_of(&line.group).to_string();
+            let seats = |line: &&Line| delegates.count_in_words(&line.group);
             let entry = |line: &&Line| format!("{} {}", self.join_names([*line], ""), seats(line));
             let text = lines.iter().map(entry).collect::<Vec<_>>().join(", ");
             (shared_kind, lines.iter().map(seats).collect(), text)

@@ -21,6 +21,15 @@ pub fn name_with_withdrawal(name: &str, has_withdrawn: bool) -> String {
     format!("{name}{}", if has_withdrawn { " (withdrawn)" } else { "" })
 }
 
+/// A candidate's delegates. If they can rise, they are `2+`, and none is `?`: unknown is never printed as 0.
+pub fn delegate_count(count: u64, can_rise: bool) -> String {
+    match (count, can_rise) {
+        (0, true) => "?".to_string(),
+        (_, true) => format!("{count}+"),
+        (_, false) => count.to_string(),
+    }
+}
+
 /// A number with a regular noun: `1 precinct`, `2 precincts`.
 pub fn count_with_noun(number: impl Display, noun: &str) -> String {
     count_with_plural(number, noun, &format!("{noun}s"))

@@ -317,7 +317,7 @@ fn final_words_name_the_delegates_and_what_is_left_to_settle() {
             TEN_AT_LARGE,
             &["ash 70 elm 30", "ash 0 elm 20"],
             false,
-            "Delegates: ash 6, elm 3. 9 delegates stand, and 1 is being checked. ash has the most",
+            "Delegates: ash 6+, elm 3+. 9 delegates stand, and 1 is being checked. ash has the most",
         ),
         (
             TEN_AT_LARGE,

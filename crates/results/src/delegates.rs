@@ -37,7 +37,7 @@ pub struct DelegatePart {
 #[cfg_attr(
     test,
     derive(schemars::JsonSchema),
-    schemars(rename = "PageDelegateLine")
+    schemars(rename = "PageDistrictLine")
 )]
 pub struct DelegateLine {
     /// Her id.

@@ -136,7 +136,7 @@ fn delegates_text(part: &v1::DelegatePart) -> String {
             it.total.clone(),
             share,
             it.quota.clone(),
-            it.delegates.to_string(),
+            caucus::delegate_count(it.delegates, part.being_checked > 0),
         ]
     });
     let lines = table(
@@ -190,7 +190,7 @@ fn first_line(
     let v1::ContestOutlook { name, headline, .. } = area;
     let is_any_open = area.units_open > 0 || !area.questions.is_empty();
     let verdict = match (is_decided, is_any_open) {
-        (_, false) => "No question is open.".to_owned(),
+        (_, false) => "No precinct is open.".to_owned(),
         (true, _) => "No precinct that is missing or under review can change this.".to_owned(),
         (false, _) if area.questions.is_empty() => "This can still change.".to_owned(),
         (false, _) => {

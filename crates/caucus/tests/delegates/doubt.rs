@@ -78,7 +78,7 @@ fn of_contest_holds_back_2_of_minnesotas_77_and_names_another_move() {
     let before = contest.ranking();
     assert_eq!(
         with_full_stops(before.national_sentences(true)),
-        "Delegates: sanders 46, clinton 29. 75 delegates stand, and 2 are being checked."
+        "Delegates: sanders 46+, clinton 29+. 75 delegates stand, and 2 are being checked."
     );
 
     // One moves in district 5, and one at large.

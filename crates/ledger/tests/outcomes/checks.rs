@@ -178,7 +178,9 @@ impl CertifiedOutcomes {
                         .iter()
                         .find(|it| row[""].replace(" (withdrawn)", "") == it["name"])
                         .unwrap();
-                    let delegates = row.get("Delegates").map_or(0, |it| it.parse().unwrap());
+                    let delegates = row.get("Delegates").filter(|it| *it != "?");
+                    let delegates =
+                        delegates.map_or(0, |it| it.trim_end_matches('+').parse().unwrap());
                     let is_elected = outcome["elected"]
                         .as_array()
                         .unwrap()

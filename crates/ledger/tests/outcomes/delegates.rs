@@ -23,7 +23,10 @@ pub(super) fn parts_as_printed(page: &Value) -> Value {
                 line["total"],
                 share.as_deref().unwrap_or("-"),
                 line["quota"].as_str().unwrap_or("-"),
-                line["delegates"].to_string()
+                caucus::delegate_count(
+                    line["delegates"].as_u64().unwrap(),
+                    part["being_checked"] != 0
+                )
             ])
         });
         let rows: Value = rows.collect();

@@ -67,7 +67,7 @@ impl<'r> Measure<'r> {
             Self::RankingSum => Some(with_commas(&row.sum_of(rules, rules.form().result_sum()))),
             Self::Equivalents => Some(with_commas(&row.sde.decimal(4))),
             Self::Share(ranking) => ranking.share_of(&line.group).map(|it| format!("{it}%")),
-            Self::Delegates(seats) => Some(seats.seats_of(&line.group).to_string()),
+            Self::Delegates(seats) => Some(seats.count_in_words(&line.group)),
         });
         number.unwrap_or_else(|| "-".to_owned())
     }
@@ -150,7 +150,7 @@ pub(crate) fn delegate_section(
                 Some(it.total.clone()),
                 share,
                 it.quota.clone(),
-                Some(it.delegates.to_string()),
+                Some(caucus::delegate_count(it.delegates, part.being_checked > 0)),
             ];
             let numbers = numbers.map(|it| it.unwrap_or_else(|| "-".to_owned()));
             (

@@ -28,7 +28,7 @@ pub(super) fn expect_none_running(folder: &Folder) -> CliResult<()> {
         let node = Folder::at(folder.path("nodes").join(id));
         setup::is_node_running(node.root()).then(|| node.read("pid").ok())?
     });
-    let pids: Vec<String> = pids.collect();
+    let pids: Vec<String> = pids.map(|it| it.trim_end().to_owned()).collect();
     if pids.is_empty() {
         return Ok(());
     }
@@ -108,7 +108,7 @@ impl Node {
             .spawn()
             .or_fail(Exit::Failed, what)?;
         if let Some(pid) = process.id() {
-            folder.write("pid", pid.to_string())?;
+            folder.write("pid", format!("{pid}\n"))?;
         }
         Ok(Self {
             id: plan.id.to_string(),

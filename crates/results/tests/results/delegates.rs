@@ -107,7 +107,7 @@ fn page_and_files_hold_back_only_the_delegate_that_a_doubtful_sheet_could_move()
     check(&poll, [[3, 1, 0], [2, 1, 1], [3, 1, 0]], [8, 3, 1]);
     let text = outcome_text(&poll);
     assert!(
-        text.contains("Jo Park 8, Ana Ruiz 3. 11 delegates stand, and 1 is being checked."),
+        text.contains("Jo Park 8+, Ana Ruiz 3+. 11 delegates stand, and 1 is being checked."),
         "{text}"
     );
 
