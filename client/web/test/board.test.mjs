@@ -195,8 +195,14 @@ test("every kind of sentence in an announcement has Spanish words", () => {
 test("Spanish tells the new first place from the certified one, and the delegates that stand from the others", () => {
   const said = (kind, number, more) =>
     inSpanish.headline(totalsOf({ groups: night([]).groups, headline: [{ kind, groups: [], number, ...more }] }))[0];
-  assert.equal(said("puts_first", "1", { groups: ["bo best", "ann ames"] }), "Pone en primer lugar a Bo Best, y no a Ann Ames");
-  assert.equal(said("national_in_doubt", "2", { further: ["75"] }), "Hay 75 delegados en firme, y se comprueban 2 delegados");
+  assert.equal(
+    said("puts_first", "1", { groups: ["bo best", "ann ames"] }),
+    "Pone en primer lugar a Bo Best, y no a Ann Ames",
+  );
+  assert.equal(
+    said("national_in_doubt", "2", { further: ["75"] }),
+    "Hay 75 delegados en firme, y se comprueban 2 delegados",
+  );
   assert.equal(said("national_in_doubt", "1", { further: ["0"] }), "Se comprueba 1 delegado");
 });
 

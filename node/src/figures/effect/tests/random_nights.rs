@@ -254,10 +254,8 @@ impl RandomNight {
             let contests = result.contests();
             let contests =
                 contests.filter(|it| !is_about_sheet || it.roster.unit(&unit.unit.id).is_some());
-            let contests = contests.filter(|it| match &leaf {
-                Leaf::Ruling(ruling) => it.id() == ruling.contest,
-                _ => true,
-            });
+            let contests = contests
+                .filter(|it| !matches!(&leaf, Leaf::Ruling(ruling) if ruling.contest != it.id()));
             let summaries: Vec<_> = contests.map(|it| summary::of_contest(it)).collect();
             assert_eq!(preview.summaries, summaries, "{}", self.history);
         }
