@@ -21,7 +21,8 @@ struct OpenQuestion<'r> {
 
 pub(super) async fn make_leaf(command: AmendElection, session: &SigningSession) -> CliResult<Leaf> {
     let rules = session.rules();
-    let connections = session.require_connections("no nodes were given to ask what is open")?;
+    let connections =
+        session.require_connections("no nodes were given to ask for open ties and delegates")?;
     let request = v1::GetOutlookRequest::default();
     let outlook = trust::ask(connections, "ask what the party must settle", &request).await?;
     let outcomes = outlook.outcomes.iter();
