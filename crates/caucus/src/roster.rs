@@ -30,6 +30,8 @@ pub struct Roster {
     counties: BTreeMap<CountyId, County>,
     /// A contest that every unit has shares them with the whole election.
     units: Arc<BTreeMap<UnitId, Unit>>,
+    /// The units of the test line, ascending. Every count of precincts leaves them out, so it must not search for them.
+    test_unit_ids: Vec<UnitId>,
 }
 
 /// A county, or one of its sections.
@@ -101,6 +103,7 @@ impl Roster {
             sections: BTreeMap::new(),
             counties: BTreeMap::new(),
             units: Arc::default(),
+            test_unit_ids: Vec::new(),
         };
         while let Some(line) = lines.peek() {
             let at_line = |what: String| lines.error(what);
@@ -120,6 +123,7 @@ impl Roster {
             return Err(lines.error("expected at least one `unit …`"));
         }
         roster.join_sections();
+        roster.find_test_units();
         Ok(roster)
     }
 
@@ -132,12 +136,22 @@ impl Roster {
             sections: sections.into_iter().map(|it| (it.id.clone(), it)).collect(),
             counties: BTreeMap::new(),
             units: Arc::new(units.into_iter().map(|it| (it.id.clone(), it)).collect()),
+            test_unit_ids: Vec::new(),
         };
         for unit in roster.units() {
             roster.check_county(unit)?;
         }
         roster.join_sections();
+        roster.find_test_units();
         Ok(roster)
+    }
+
+    fn find_test_units(&mut self) {
+        let counties = self.sections().filter(|it| self.is_test_county(it));
+        let ids: Vec<_> = counties.map(|it| &it.id).collect();
+        let is_test = |unit: &&Unit| unit.section().is_some_and(|id| ids.contains(&id));
+        let units = self.units().filter(is_test);
+        self.test_unit_ids = units.map(|it| it.id.clone()).collect();
     }
 
     fn add_county(&mut self, county: County) -> Result<(), String> {
@@ -228,6 +242,7 @@ impl Roster {
             *county = section_id;
         }
         self.join_sections();
+        self.find_test_units();
         Ok(old.district.map(|it| it.to_string()))
     }
 
@@ -255,10 +270,13 @@ impl Roster {
         // A county keeps its id, also if the contest lacks its first section.
         let kept_counties: Vec<County> = counties.values().cloned().collect();
         counties.extend(kept_counties.into_iter().map(|it| (it.id.clone(), it)));
+        let mut test_unit_ids = self.test_unit_ids.clone();
+        test_unit_ids.retain(|id| units.contains_key(id));
         Self {
             sections,
             counties,
             units,
+            test_unit_ids,
         }
     }
 
@@ -268,6 +286,7 @@ impl Roster {
         Arc::make_mut(&mut roster.units).retain(|_, unit| !self.is_test_line(unit));
         roster.sections.retain(|_, it| !self.is_test_county(it));
         roster.counties.retain(|_, it| !self.is_test_county(it));
+        roster.test_unit_ids.clear();
         roster
     }
 
@@ -283,10 +302,7 @@ impl Roster {
 
     /// The units of the test line, ascending by id.
     pub fn test_units(&self) -> impl Iterator<Item = &Unit> {
-        let counties = self.sections().filter(|it| self.is_test_county(it));
-        let ids: Vec<_> = counties.map(|it| &it.id).collect();
-        self.units()
-            .filter(move |unit| unit.section().is_some_and(|id| ids.contains(&id)))
+        self.test_unit_ids.iter().filter_map(|id| self.unit(id))
     }
 
     pub fn is_test_line(&self, unit: &Unit) -> bool {
@@ -597,6 +613,17 @@ unit sat-1111 satellite OOS Tucson, AZ - Flowing Wells Library
         ];
         assert_eq!(counties, expected);
         assert_eq!(roster.area_of(roster.units().next().unwrap()), "b-1");
+    }
+
+    #[test]
+    fn test_units_are_those_of_counties_for_tests() {
+        let lines = "county a - - - Ash\ncounty t - 0 - Test line\nunit a precinct a - A\nunit t precinct t - T";
+        let roster = Roster::parse(&format!("{HEADING}\n{lines}\n")).unwrap();
+        assert!(roster.test_units().map(|it| it.id.as_str()).eq(["t"]));
+        let rebuilt = Roster::new(roster.sections().cloned(), roster.units().cloned()).unwrap();
+        assert_eq!(rebuilt, roster);
+        let real = roster.without_test_line();
+        assert_eq!(Roster::parse(&real.to_string()).unwrap(), real);
     }
 
     #[test]
