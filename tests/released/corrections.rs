@@ -1,27 +1,17 @@
 //! The answers of releases that this build corrects. The changelog lists each of them.
 //!
-//! - Releases up to 7db3854a counted the test line as a precinct. No stored night has a report of it.
-//! - 7db3854a named no national delegate while a sheet that cannot be right could move one.
+//! Releases up to 7db3854a counted the test line as a precinct. No stored night has a report of it.
 
 use results::percent_rounded_down;
 use serde_json::Value;
-
-const NO_DELEGATES: &str = "delegates yet: ";
 
 /// Positions in a row of `tally export --format csv`.
 const LEVEL: usize = 3;
 const PLACE: usize = 4;
 const UNITS: usize = 14;
-const BASIS: usize = 17;
-const OUTCOME_TEXT: usize = 29;
 
-/// Corrects the counts in a stored answer, and removes the texts that name no delegate.
+/// Takes the test line out of the counts in a stored answer.
 pub(super) fn correct_answer(answer: &mut Value) {
-    remove_test_line_from_counts(answer);
-    remove_texts_without_delegates(answer);
-}
-
-fn remove_test_line_from_counts(answer: &mut Value) {
     let counties = answer.get_mut("counties").and_then(Value::as_array_mut);
     let mut counties = counties.into_iter().flatten();
     let Some(county) = counties.find(|it| it["id"] == "canary") else {
@@ -40,41 +30,20 @@ fn remove_test_line_from_counts(answer: &mut Value) {
     }
 }
 
-fn remove_texts_without_delegates(value: &mut Value) {
-    match value {
-        Value::Object(fields) => {
-            fields.retain(|_, it| it.as_str().is_none_or(|text| !text.contains(NO_DELEGATES)));
-            fields.values_mut().for_each(remove_texts_without_delegates);
-        }
-        Value::Array(items) => items.iter_mut().for_each(remove_texts_without_delegates),
-        Value::Null | Value::Bool(_) | Value::Number(_) | Value::String(_) => {}
-    }
-}
-
 /// The rows of a stored export and of the current one. Each current row must begin with the stored one.
 pub(super) fn comparable_rows(released: &str, current: &str) -> [Vec<String>; 2] {
-    let lacks_delegates = released.contains(NO_DELEGATES);
-    let [mut released, mut current] = [released, current].map(cells_of);
+    let [mut released, current] = [released, current].map(cells_of);
     let row_count = released.len();
     released.retain(|row| row[PLACE] != "canary");
-    let had_test_line = released.len() < row_count;
-    for row in released.iter_mut().filter(|row| row[LEVEL] == "state") {
-        if had_test_line {
+    if released.len() < row_count {
+        for row in released.iter_mut().filter(|row| row[LEVEL] == "state") {
             row[UNITS] = (row[UNITS].parse::<u64>().unwrap() - 1).to_string();
-        }
-        if lacks_delegates {
-            row.truncate(OUTCOME_TEXT);
-        }
-    }
-    if lacks_delegates {
-        for rows in [&mut released, &mut current] {
-            rows.retain(|row| row[LEVEL] != "national" || row[BASIS] != "reported");
         }
     }
     [released, current].map(|rows| rows.iter().map(|row| row.join(",")).collect())
 }
 
-/// A name with a comma becomes two cells. The rows of the state and of the delegates have no such name.
+/// A name with a comma becomes two cells. The rows of the state have no such name.
 fn cells_of(table: &str) -> Vec<Vec<String>> {
     let rows = table.lines();
     rows.map(|row| row.split(',').map(str::to_owned).collect())

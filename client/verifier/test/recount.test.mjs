@@ -176,26 +176,25 @@ const withDelegates = (file, delegates) => {
 
 const tied = () => json("delegates/tied/caucus-desk-president-9.json");
 
-test("recount confirms the delegates that stand beside a sheet in doubt, and none in an earlier release", ({
-  mock,
-}) => {
+test("recount confirms the delegates that stand beside a sheet in doubt, and none below rule level 5", ({ mock }) => {
   // The Mill's sheet has 30 and 30. If only Park's are right, at large is 50 to 70, and if only Ruiz's, 20 to 100.
   mock.method(Precincts.prototype, "errorsIn", (one) => (one.id === "mill" ? ["E_must"] : []));
   mock.method(Precincts.prototype, "standing", () => "received");
   const standing = { "1 park": 1, "1 ruiz": 2, "at-large park": 1, "at-large ruiz": 2 };
   const file = { ...withDelegates(tied(), standing), national_being_checked: { 2: 3, "at-large": 1 } };
   file.outcome.not_final = ["in_doubt"];
+  check(run("delegates", [file]), 10, "national delegates, reported");
+  check(run("delegates", [withDelegates(tied(), {})]), 0);
+  check(run("delegates", [withDelegates(tied(), { "1 ruiz": 2 })]), 10, "1 ruiz, `delegates`: the file has 2");
+  check(run("delegates", [tied()]), 10, "national delegates, reported");
+
+  mock.method(Night.prototype, "hasLevel", () => true);
   check(run("delegates", [file]), 0, "Ana Ruiz 4, Jo Park 2, 4 being checked.");
   const checking = (parts) => run("delegates", [{ ...file, national_being_checked: parts }]);
   check(checking({ 2: 3 }), 10, "being checked, `at-large`: the file has nothing, the recount has 1");
   check(checking({ ...file.national_being_checked, 1: 1 }), 10, "being checked, `1`: the file has 1");
   const outcome = { ...file.outcome, not_final: ["party_decides"] };
   check(run("delegates", [{ ...file, outcome }]), 10, "`not_final`");
-
-  check(run("delegates", [withDelegates(tied(), {})]), 0);
-  check(run("delegates", [withDelegates(tied(), { "1 ruiz": 2 })]), 10, "1 ruiz, `delegates`: the file has 2");
-  check(run("delegates", [tied()]), 10, "national delegates, reported");
-  mock.method(Night.prototype, "hasLevel", () => true);
   check(run("delegates", [withDelegates(tied(), {})]), 10, "1 ruiz, `delegates`: the file has 0");
 });
 

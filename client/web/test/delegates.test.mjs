@@ -11,7 +11,7 @@ import { NewElection } from "./new-election.mjs";
 const RULES = `precinct-tally/rules/v1
 title Alder County caucuses
 safeguards
-level 4
+level 5
 column votes Votes
 result votes
 delegates district 1 3

@@ -87,7 +87,6 @@ impl Ranking {
             let text = "This count does not decide the contest";
             sentences.push(Sentence::plain("partial", text));
         }
-        sentences.extend(self.tie_ruling_sentence());
         sentences
     }
 
@@ -118,13 +117,23 @@ impl Ranking {
         })
     }
 
-    fn tie_ruling_sentence(&self) -> Option<Sentence> {
+    pub(crate) fn tie_ruling_sentence(&self) -> Option<Sentence> {
         let shares = &self.tie_ruling.as_ref()?.shares;
         let lines = self.lines().iter();
         let lines = lines.filter(|it| shares.contains_key(&it.group));
         let names = self.join_names(lines.clone(), "and");
         let text = format!("The party has broken the tie for {names}");
         Some(Sentence::new("tie_broken", lines, String::new(), text))
+    }
+
+    /// After a ruling on delegates, "tied" would read as undecided.
+    fn equal_votes_sentence(&self) -> Option<Sentence> {
+        let (leaders, _) = self.first_place();
+        let has_ruling = self.allocations().any(|it| !it.rulings.is_empty());
+        let names = self.join_names(leaders, "and");
+        let text = format!("{names} have the same number of votes");
+        (has_ruling && leaders.len() > 1)
+            .then(|| Sentence::new("equal_votes", leaders, String::new(), text))
     }
 
     /// Whether the candidates with a seat are elected. A partial count, a poll and a vote for delegates only say who has
@@ -141,9 +150,10 @@ impl Ranking {
         !self.method().is_partial_count()
             && (is_filled || !self.elects_winners())
             && self.allocations().all(|it| it.questions.is_empty())
+            && self.blocking_sheet_count == 0
     }
 
-    /// Whether sheets that cannot be right decide a seat or a delegate.
+    /// Whether sheets that cannot be right decide a seat, or from rule level 5 on a delegate.
     pub fn is_in_doubt(&self) -> bool {
         !self.doubtful_units().is_empty()
             || self.allocations().any(|it| it.in_doubt > Delegates::ZERO)
@@ -173,6 +183,7 @@ impl Ranking {
             let has_votes = !leaders.is_empty();
             let lead = has_votes.then(|| {
                 self.margin_sentence()
+                    .or_else(|| self.equal_votes_sentence())
                     .unwrap_or_else(|| self.lead_sentence())
             });
             let sentences = self.national_sentences(true);

@@ -52,14 +52,32 @@ pub struct VoteMove {
 impl Ranking {
     /// The parts that have delegates. Empty for a contest without any, and without a vote.
     pub fn delegate_table(&self) -> Vec<PartTable> {
-        let apportionment = self.apportionment.as_ref();
-        let apportionment = apportionment.filter(|it| has_votes(&it.statewide));
+        let apportionment = self.apportionment_with_votes();
         let Some((apportionment, delegates)) = apportionment.zip(self.delegates()) else {
             return Vec::new();
         };
         let parts = delegates.parts.iter();
         let parts = parts.filter(|(_, it)| it.seats > Delegates::ZERO);
         parts.map(|it| self.part_table(apportionment, it)).collect()
+    }
+
+    /// The votes of each part while sheets that cannot be right hold back all delegates, below rule level 5.
+    pub fn held_back_table(&self) -> Vec<PartTable> {
+        let apportionment = self.apportionment_with_votes();
+        let Some(apportionment) = apportionment.filter(|_| self.delegates().is_none()) else {
+            return Vec::new();
+        };
+        let parts = apportionment.rule.parts().into_iter();
+        let tables = parts.map(|(part, seats)| {
+            let allocation = Allocation {
+                seats,
+                in_doubt: seats,
+                contenders: apportionment.statewide.keys().cloned().collect(),
+                ..Allocation::default()
+            };
+            self.part_table(apportionment, &(part, allocation))
+        });
+        tables.collect()
     }
 
     fn part_table(&self, apportionment: &Apportionment, entry: &(Part, Allocation)) -> PartTable {
@@ -74,7 +92,13 @@ impl Ranking {
             .into_iter()
             .map(|(id, it)| (id.clone(), it.clone()))
             .collect();
+        let own_votes = apportionment.district_votes(part).map(|(_, it)| it);
+        let goes_by_state = !is_shared || apportionment.dividing_district(part).is_none();
         let mut notes = Vec::new();
+        if own_votes.is_some() && goes_by_state {
+            let text = "The votes of the whole state decide these delegates";
+            notes.push(Sentence::plain("part_by_state", text));
+        }
         if is_shared {
             notes.extend(self.threshold_note(apportionment, votes));
             notes.extend(self.withdrawal_notes(apportionment, part));
@@ -106,7 +130,7 @@ impl Ranking {
         PartTable {
             part: part.clone(),
             allocation: allocation.clone(),
-            lines: self.part_lines(votes, &sharing, allocation.seats),
+            lines: self.part_lines(own_votes.unwrap_or(votes), &sharing, allocation.seats),
             closest_move,
             notes,
         }

@@ -77,6 +77,7 @@ impl Ranking {
         sentences.extend(self.never_wins_sentence());
         sentences.extend(self.threshold_line().map_or_default(threshold_sentences));
         sentences.extend(write_in_sentence);
+        sentences.extend(self.tie_ruling_sentence());
         sentences
     }
 

@@ -45,6 +45,8 @@ pub struct Allocation {
     pub open: OpenSeats,
     /// The seats that sheets which cannot be right could move.
     pub in_doubt: Delegates,
+    /// The groups that could get one of the seats in doubt.
+    pub contenders: BTreeSet<GroupId>,
     /// What the party must still settle here. Empty while a seat is in doubt.
     pub questions: Vec<PartyQuestion>,
     /// The rulings that `by_group` includes. Empty while a seat is in doubt.
@@ -72,9 +74,14 @@ impl NationalDelegates {
         Delegates::sum(self.allocations().map(|it| it.seats_of(group)))
     }
 
-    /// A group's seats as they are printed. They are a minimum while any is in doubt.
+    /// A group's seats as they are printed.
     pub fn count_in_words(&self, group: &GroupId) -> String {
-        delegate_count(self.seats_of(group).get(), self.seats_in_doubt().get() > 0)
+        delegate_count(self.seats_of(group).get(), self.is_contender(group))
+    }
+
+    /// Whether a group could get one of the seats in doubt.
+    pub fn is_contender(&self, group: &GroupId) -> bool {
+        self.allocations().any(|it| it.contenders.contains(group))
     }
 
     /// Every allocation: the districts, at large, party leaders.
@@ -110,6 +117,15 @@ impl Allocation {
             OpenSeats::None => Delegates::ZERO,
             OpenSeats::Tied { seats, .. } => seats,
             OpenSeats::NobodyQualifies => self.seats,
+        }
+    }
+
+    /// Whether a group could get one of the seats that are open or in doubt.
+    pub fn can_rise(&self, group: &GroupId) -> bool {
+        match &self.open {
+            OpenSeats::None => self.contenders.contains(group),
+            OpenSeats::Tied { groups, .. } => groups.contains(group),
+            OpenSeats::NobodyQualifies => true,
         }
     }
 
@@ -230,8 +246,7 @@ impl Apportionment {
             ids.map(|id| (id.clone(), total(id))).collect()
         };
         let ids = rule.districts.iter().map(|(id, _)| id);
-        let goes_by_state = rule.rounding == DelegateRounding::MostVotes;
-        let ids = ids.filter(|id| is_award || !id.is_statewide() && !goes_by_state);
+        let ids = ids.filter(|id| is_award || !id.is_statewide());
         let districts = ids.map(|id| (id.clone(), votes(results.districts.get(id))));
         let groups = rules.groups().iter().map(|it| it.id.clone());
         let is_unnamed = |id: &GroupId| {
@@ -264,12 +279,24 @@ impl Apportionment {
         }
     }
 
+    /// A district's own votes. `None` for a part of the whole state.
+    pub(crate) fn district_votes(&self, part: &Part) -> Option<(&DistrictId, &Votes)> {
+        match part {
+            Part::District(id) => self.districts.get_key_value(id),
+            Part::Seats | Part::AtLarge | Part::PartyLeaders => None,
+        }
+    }
+
+    /// As [`Self::district_votes`], but `None` too if the first in the state gets the district's delegates.
+    pub(crate) fn dividing_district(&self, part: &Part) -> Option<(&DistrictId, &Votes)> {
+        let district = self.district_votes(part);
+        district.filter(|_| self.rule.rounding != DelegateRounding::MostVotes)
+    }
+
     /// The votes that divide a part.
     pub(crate) fn votes_of(&self, part: &Part) -> &Votes {
-        match part {
-            Part::District(id) => self.districts.get(id).unwrap_or(&self.statewide),
-            Part::Seats | Part::AtLarge | Part::PartyLeaders => &self.statewide,
-        }
+        let district = self.dividing_district(part);
+        district.map_or(&self.statewide, |(_, votes)| votes)
     }
 
     /// The groups whose delegates in a part go to the others.
@@ -329,7 +356,28 @@ impl Apportionment {
                 allocation.keep_common_seats(other);
             }
         }
+        for group in highest.statewide.keys() {
+            let best_case = trusted.with_line_of(highest, group);
+            for (part, allocation) in &mut delegates.parts {
+                if allocation.in_doubt > Delegates::ZERO && best_case.can_qualify(part, group) {
+                    allocation.contenders.insert(group.clone());
+                }
+            }
+        }
         delegates
+    }
+
+    /// Whether a group can share a part, if these are its most votes and the fewest of all others. More votes for the
+    /// others can lower the threshold, so half of the leader's are enough here.
+    fn can_qualify(&self, part: &Part, group: &GroupId) -> bool {
+        let votes = self.votes_of(part);
+        let qualified = self.rule.qualification(votes).groups;
+        let has_half = votes.get(group).zip(qualified.first());
+        let has_half = has_half.is_some_and(|(own, &(_, top))| own.plus(own) >= *top);
+        let qualifies = qualified.iter().any(|(id, _)| *id == group)
+            || self.rule.lowers_threshold && has_half
+            || self.rule.winner(&self.statewide) == Some(group);
+        qualifies && !self.passed_over(part).contains(group)
     }
 
     /// These sums, but with one group's votes from the other ones.

@@ -8,7 +8,7 @@ use alloc::{format, vec};
 use crate::headline::Sentence;
 use crate::id::{DistrictId, GroupId};
 use crate::national_delegates::{Allocation, Apportionment, NationalDelegates, OpenSeats, Votes};
-use crate::phrases::{count_with_noun, count_with_plural, list_in_words};
+use crate::phrases::{count_with_noun, count_with_plural, list_in_words, with_commas};
 use crate::quantity::Delegates;
 use crate::ranking::{Line, Ranking};
 use crate::rules::{DelegateRounding, RequiredShare};
@@ -27,10 +27,11 @@ impl Ranking {
     /// Who has how many delegates, and which are open or in doubt. Empty without delegates, and without a vote. Until
     /// they are final, a caucus speaks only of the doubt.
     pub fn national_sentences(&self, is_final: bool) -> Vec<Sentence> {
-        let apportionment = self.apportionment.as_ref();
-        let apportionment = apportionment.filter(|it| has_votes(&it.statewide));
-        let Some((apportionment, delegates)) = apportionment.zip(self.delegates()) else {
+        let Some(apportionment) = self.apportionment_with_votes() else {
             return Vec::new();
+        };
+        let Some(delegates) = self.delegates() else {
+            return vec![self.no_delegates_sentence()];
         };
         let doubt = doubt_sentence(delegates);
         if !is_final && !self.is_vote_for_delegates() {
@@ -44,6 +45,17 @@ impl Ranking {
         sentences.extend(doubt);
         sentences.extend(self.settlement_sentences(apportionment, &delegates.parts));
         sentences
+    }
+
+    fn no_delegates_sentence(&self) -> Sentence {
+        let number = with_commas(&self.blocking_sheet_count);
+        let subject = count_with_plural(&number, "precinct is", "precincts are");
+        let text = if self.is_vote_for_delegates() {
+            format!("No delegates yet: {subject} being checked")
+        } else {
+            format!("No national delegates yet: {subject} being checked")
+        };
+        Sentence::new("national_being_checked", [], number, text)
     }
 
     /// What the party has settled in these parts, and what it must still settle.
@@ -224,10 +236,7 @@ fn open_by_cause<'d>(
 ) -> BTreeMap<OpenSeatCause<'d>, u64> {
     let mut open: BTreeMap<OpenSeatCause<'_>, u64> = BTreeMap::new();
     for (part, allocation) in parts {
-        let district = match part {
-            Part::District(id) => apportionment.districts.get_key_value(id),
-            Part::Seats | Part::AtLarge | Part::PartyLeaders => None,
-        };
+        let district = apportionment.dividing_district(part);
         let qualification = apportionment
             .rule
             .qualification(apportionment.votes_of(part));

@@ -7,6 +7,7 @@ use alloc::vec::Vec;
 use crate::ballots::BaseTerms;
 use crate::id::GroupId;
 use crate::national_delegates::{Allocation, Apportionment, NationalDelegates, SeatsByAllocation};
+use crate::national_words::has_votes;
 use crate::results::{ResultRow, Results};
 use crate::roster::{Roster, Unit};
 use crate::rules::{Base, ContestRules, Method, RequiredShare};
@@ -14,6 +15,10 @@ use crate::ruling::{Part, PartyDecisions, PartyQuestion, Ruling};
 use crate::sde::Score;
 use crate::special_groups::LineKind;
 use crate::worksheet::Worksheet;
+
+/// From this level of the rule file on, a sheet that cannot be right holds back only the delegates that it could move.
+/// Below it, such sheets hold back all of them or none. An upgrade must not change the result of a log.
+const LOCAL_DOUBT_LEVEL: u32 = 5;
 
 /// The groups of one count in one area, the best first.
 #[derive(Debug, Clone, Default, PartialEq, Eq)]
@@ -35,8 +40,8 @@ pub struct Ranking {
     pub(crate) apportionment: Option<Apportionment>,
     /// Those of the apportionment, without the ones that are in doubt.
     delegates: Option<NationalDelegates>,
-    /// Before rule level 5, one delegate in doubt keeps all of them out of what a certification fixes.
-    has_undecided_delegates: bool,
+    /// Below [`LOCAL_DOUBT_LEVEL`], the number of sheets in doubt if they hold back all delegates. Otherwise 0.
+    pub(crate) blocking_sheet_count: usize,
     /// How the party has broken the tie for the last seats.
     pub(crate) tie_ruling: Option<Ruling>,
 }
@@ -148,22 +153,23 @@ impl Ranking {
         if let Some(apportionment) = Apportionment::new(part, results, decisions) {
             let mut trusted = apportionment.clone();
             let mut highest = apportionment.clone();
-            for (unit, votes, sheet) in doubtful_sheets {
+            for (unit, votes, sheet) in doubtful_sheets.clone() {
                 let district = roster.district_of(part, unit);
                 trusted.remove(district, votes);
                 highest.raise(district, part.ballots_without_votes(unit, sheet));
             }
             let counted = apportionment.delegates();
-            let differs =
-                || trusted.delegates().seats_by_allocation() != counted.seats_by_allocation();
-            // Stored certifications keep their delegates. Before rule level 5 they were in doubt only if they differed
-            // without the sheets, and before level 4 never in a caucus.
-            let is_in_doubt = trusted != highest
-                && (part.rule_level() >= 5
-                    || (part.award().is_none() || part.rule_level() > 0) && differs());
-            let standing = is_in_doubt.then(|| apportionment.delegates_between(&trusted, &highest));
-            ranking.has_undecided_delegates = is_in_doubt && part.rule_level() < 5;
-            ranking.delegates = standing.or(Some(counted));
+            // Below level 4, a caucus gives its delegates by all sheets.
+            let ignores_doubt = part.award().is_some() && part.rule_level() == 0;
+            if trusted == highest || ignores_doubt {
+                ranking.delegates = Some(counted);
+            } else if part.rule_level() >= LOCAL_DOUBT_LEVEL {
+                ranking.delegates = Some(apportionment.delegates_between(&trusted, &highest));
+            } else if trusted.delegates().seats_by_allocation() == counted.seats_by_allocation() {
+                ranking.delegates = Some(counted);
+            } else {
+                ranking.blocking_sheet_count = doubtful_sheets.count();
+            }
             ranking.apportionment = Some(apportionment);
         }
         let tie = ranking.tie_for_seats();
@@ -172,9 +178,15 @@ impl Ranking {
         ranking
     }
 
-    /// The national delegates, without those that sheets which cannot be right could move.
+    /// The national delegates, without those that sheets which cannot be right could move. `None` in a contest without
+    /// any, and while such sheets hold back all of them below rule level 5.
     pub const fn delegates(&self) -> Option<&NationalDelegates> {
         self.delegates.as_ref()
+    }
+
+    pub(crate) fn apportionment_with_votes(&self) -> Option<&Apportionment> {
+        let apportionment = self.apportionment.as_ref();
+        apportionment.filter(|it| has_votes(&it.statewide))
     }
 
     pub(crate) fn allocations(&self) -> impl Iterator<Item = &Allocation> {
@@ -187,9 +199,11 @@ impl Ranking {
         self.apportionment.as_ref().map(Apportionment::delegates)
     }
 
-    /// The tie for the last seats and the delegates that no ruling has settled.
+    /// The tie for the last seats and the delegates that no ruling has settled. Empty without a vote.
     pub fn party_questions(&self) -> Vec<PartyQuestion> {
-        let questions = self.allocations().flat_map(|it| it.questions.clone());
+        let is_counted = self.apportionment_with_votes().is_some();
+        let allocations = self.allocations().filter(|_| is_counted);
+        let questions = allocations.flat_map(|it| it.questions.clone());
         self.tie_for_seats().into_iter().chain(questions).collect()
     }
 
@@ -369,8 +383,7 @@ impl Ranking {
         if winners.is_in_doubt {
             return winners;
         }
-        let delegates = self.delegates().filter(|_| !self.has_undecided_delegates);
-        winners.delegates = delegates.map(NationalDelegates::seats_by_allocation);
+        winners.delegates = self.delegates().map(NationalDelegates::seats_by_allocation);
         let named_lines = self.lines.iter().filter(|line| {
             let mut allocations = winners.delegates.iter().flatten();
             matches!(line.seat, Seat::Winning | Seat::Tied)

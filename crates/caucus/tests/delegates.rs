@@ -317,7 +317,7 @@ fn final_words_name_the_delegates_and_what_is_left_to_settle() {
             TEN_AT_LARGE,
             &["ash 70 elm 30", "ash 0 elm 20"],
             false,
-            "Delegates: ash 6+, elm 3+. 9 delegates stand, and 1 is being checked. ash has the most",
+            "No delegates yet: 1 precinct is being checked. ash has the most",
         ),
         (
             TEN_AT_LARGE,
@@ -332,6 +332,16 @@ fn final_words_name_the_delegates_and_what_is_left_to_settle() {
         let is_final = ranking.leaves_nothing_open() && !ranking.is_in_doubt();
         assert_eq!(is_final, is_settled, "{words}");
     }
+}
+
+#[test]
+fn delegate_table_has_a_districts_own_votes_if_the_state_decides() {
+    let lines = "delegates district 1 2|delegates district 2 3|delegates at-large 10|delegates rounding most-votes";
+    let tables = ranking(lines, &["ash 30 elm 10", "ash 5 elm 6"], &[]).delegate_table();
+    let first = &tables[1].lines[0];
+    assert_eq!((first.line.name.as_str(), &*first.votes), ("elm", "6"));
+    assert_eq!(tables[1].allocation.seats_of(&first.line.group).get(), 0);
+    assert_eq!(tables[1].notes[0].kind, "part_by_state");
 }
 
 #[test]

@@ -50,8 +50,10 @@ pub struct DelegateLine {
     pub share: Option<String>,
     /// Her exact claim to delegates, as it is printed. Null unless she shares the part in proportion.
     pub quota: Option<String>,
-    /// Her delegates, without those that are being checked.
-    pub delegates: u64,
+    /// Her delegates, without those that are being checked. Null if she has none yet, and could get one of these.
+    pub delegates: Option<u64>,
+    /// Whether she could get one of the part's delegates that are open or being checked.
+    pub can_rise: bool,
 }
 
 impl DelegatePart {
@@ -68,12 +70,14 @@ impl DelegatePart {
         caucus::with_full_stops(self.notes.iter().map(|it| &it.text))
     }
 
-    fn new(table: PartTable) -> Self {
+    pub(crate) fn new(table: PartTable) -> Self {
         let allocation = table.allocation;
         let lines = table.lines.into_iter().map(|it| DelegateLine {
             group: it.line.group.to_string(),
             name: name_with_withdrawal(&it.line.name, it.line.withdrawn),
-            delegates: allocation.seats_of(&it.line.group).get(),
+            delegates: Some(allocation.seats_of(&it.line.group).get())
+                .filter(|count| *count > 0 || !allocation.contenders.contains(&it.line.group)),
+            can_rise: allocation.can_rise(&it.line.group),
             total: it.votes,
             share: it.share,
             quota: it.quota,

@@ -70,7 +70,8 @@ fn encode_part(part: &DelegatePart) -> v1::DelegatePart {
         total: it.total,
         share: it.share.unwrap_or_default(),
         quota: it.quota.unwrap_or_default(),
-        delegates: it.delegates,
+        delegates: it.delegates.unwrap_or_default(),
+        can_rise: it.can_rise,
     });
     v1::DelegatePart {
         part: part.part.to_string(),

@@ -1071,6 +1071,9 @@ pub struct DelegateLine {
     /// Her delegates, without those that are being checked.
     #[prost(uint64, tag = "6")]
     pub delegates: u64,
+    /// Whether she could get one of the part's delegates that are open or being checked.
+    #[prost(bool, tag = "7")]
+    pub can_rise: bool,
 }
 /// Who leads in one contest, and how official and complete that is.
 #[derive(serde::Serialize)]
@@ -2532,6 +2535,10 @@ pub struct GetEffectRequest {
     /// reason with headquarters' private lists of people.
     #[prost(string, tag = "4")]
     pub read_request: ::prost::alloc::string::String,
+    /// The keys that have signed the act or will sign it, each as its name, a space and its id. The answer warns of those
+    /// that are no longer in force.
+    #[prost(string, repeated, tag = "5")]
+    pub signers: ::prost::alloc::vec::Vec<::prost::alloc::string::String>,
 }
 /// The effect of an act. If the act is recorded or would be refused, both states are the current one.
 #[derive(serde::Serialize)]

@@ -136,7 +136,7 @@ fn delegates_text(part: &v1::DelegatePart) -> String {
             it.total.clone(),
             share,
             it.quota.clone(),
-            caucus::delegate_count(it.delegates, part.being_checked > 0),
+            caucus::delegate_count(it.delegates, it.can_rise),
         ]
     });
     let lines = table(
@@ -163,12 +163,14 @@ fn area_text(
             "  The election does not say how many people may vote in {units}, so a change there can be of any size."
         ));
     }
-    // Always the nearest group, and every other one that can still take the lead. Seats have their margin in the headline.
+    // The nearest group, and every other one that can still take the lead. Seats have their margin in the headline.
     let is_challenger =
         |it: &&v1::RivalOutlook| !tied.contains(&it.group) && area.outcome_decided.is_none();
     let is_limited = area.units_unbounded == 0;
+    // The headline has the margin of the runner-up, but not its limit.
+    let adds_to_headline = !tied.is_empty() || is_limited && area.units_open > 0;
     for (rank, challenger) in area.rivals.iter().filter(is_challenger).enumerate() {
-        if rank == 0 || !challenger.decided {
+        if rank == 0 && adds_to_headline || rank > 0 && !challenger.decided {
             lines.push(challenger_text(challenger, is_limited, wording));
         }
     }
@@ -280,5 +282,19 @@ mod tests {
         );
         let unlimited = challenger_text(&challenger, false, &wording);
         assert_eq!(unlimited, "  Peñaloza is 20 behind.");
+    }
+
+    #[test]
+    fn area_text_repeats_the_margin_only_with_a_limit() {
+        for (units_open, units_unbounded, repeats) in [(0, 0, false), (1, 1, false), (1, 0, true)] {
+            let area = v1::ContestOutlook {
+                rivals: vec![v1::RivalOutlook::default()],
+                units_open,
+                units_unbounded,
+                ..v1::ContestOutlook::default()
+            };
+            let text = area_text(&area, None, &Wording::default());
+            assert_eq!(text.contains("behind"), repeats, "{text}");
+        }
     }
 }

@@ -35,7 +35,7 @@ interface Counted {
 const BASES = ["reported", "verified", "recomputed"] as const;
 
 /** The files of 1.3 and before have the test line, and count it in their progress. */
-export const listsTestLine = (night: Night, { json }: Published): boolean =>
+const listsTestLine = (night: Night, { json }: Published): boolean =>
   list(json.areas).some(({ level, place }) => level === "county" && night.isTestCounty(shown(place)));
 
 export class ContestRecount {

@@ -16,8 +16,8 @@ export interface DividedPart {
   tied: string[];
   /** If the rule can lower its threshold: the lines that qualify, and the leader whose votes decide that. */
   terms: string;
-  /** Why it is not final: the party must still rule on a delegate, or the open ones are being checked. */
-  waitsFor: "ruling" | "review" | null;
+  /** Why it is not final: the party must still rule on a delegate, the open ones are being checked, or `heldBack`. */
+  waitsFor: "ruling" | "review" | "all reviews" | null;
 }
 
 /** The party's acts in one contest, the oldest ruling first. */
@@ -132,6 +132,12 @@ export function withCommonSeats(part: DividedPart, other: DividedPart): DividedP
   const seats = new Map(shared.map(([id, own]) => [id, least(own, other.seats.get(id) ?? 0n)]));
   const open = part.open + sum(part.seats.values()) - sum(seats.values());
   return { ...part, seats, open, tied: [], waitsFor: "review" };
+}
+
+/** Below rule level 5, no line has a delegate while sheets that cannot be right decide one. */
+export function heldBack(part: DividedPart): DividedPart {
+  const open = part.open + sum(part.seats.values());
+  return { ...part, seats: new Map(), open, tied: [], waitsFor: "all reviews" };
 }
 
 export const printOfParts = (parts: DividedPart[]): string =>

@@ -7,7 +7,7 @@ import { rootOf } from "../merkle.js";
 import { type Archive, type Folder, openArchive } from "./archive.js";
 import { compareCertified } from "./certified.js";
 import { openClaims } from "./claims.js";
-import { ContestRecount, listsTestLine } from "./contest.js";
+import { ContestRecount } from "./contest.js";
 import type { Head } from "./course.js";
 import { rounded } from "./fraction.js";
 import { label, type Night, type Part } from "./night.js";
@@ -94,7 +94,6 @@ export function compare(records: Records, published: Published[]): Report {
     const precincts = new Precincts(records, size);
     const { night } = precincts;
     const own = published.filter((file) => file.size === size);
-    night.isOfEarlierRelease = areOfEarlierRelease(night, own);
     const contests = own.map((file) => new ContestRecount(precincts, partOf(night, file), file));
     const { result, sentence } = compareCertified(precincts, contests);
     const found = contests.reduce((sum, one) => sum + one.differences.found.length, 0);
@@ -120,13 +119,6 @@ export function compare(records: Records, published: Published[]): Report {
     "Fetch the results again. If they still differ, keep them and the archive, and tell the party.",
   ];
   return { lines: [...lines, "", ...verdict], exit: EXIT.invalid };
-}
-
-/** Releases before 2.0 know neither rule level 5 nor `national_being_checked`, and list the test line if there is one. */
-function areOfEarlierRelease(night: Night, files: Published[]): boolean {
-  if (night.hasLevel(5) || files.some(({ json }) => json.national_being_checked !== undefined)) return false;
-  const hasTestLine = [...night.roster.units.values()].some((unit) => night.isTestLine(unit));
-  return !hasTestLine || files.some((file) => listsTestLine(night, file));
 }
 
 function checkLog({ election, hashes }: Archive, { name, json, size }: Published): void {

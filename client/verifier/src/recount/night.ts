@@ -39,8 +39,6 @@ export class Night {
   rulings: Ruling[] = [];
   isClosed = false;
   certification: Certification | null = null;
-  /** Whether its results are those of 1.3 or before, which give no delegate while one is in doubt. */
-  isOfEarlierRelease = false;
   /** The first leaf that has published everything. */
   firstOpening: number | null = null;
   /** For each scope, whether its newest act publishes. */

@@ -4,7 +4,7 @@ import type { Ruling } from "../leaf.js";
 import { isWriteIns } from "./arithmetic.js";
 import type { Claim } from "./claims.js";
 import type { Decisions, DividedPart, Votes } from "./delegates.js";
-import { divide, holders, printOfParts, rulingOn, withCommonSeats, withRulings } from "./delegates.js";
+import { divide, heldBack, holders, printOfParts, rulingOn, withCommonSeats, withRulings } from "./delegates.js";
 import { fraction, least, most, plus } from "./fraction.js";
 import { type Night, type Part, rowOf } from "./night.js";
 import type { Precincts } from "./precincts.js";
@@ -229,8 +229,7 @@ export function decidedDelegates(
   const all = divided(counted);
   if (sound.length === units.length || (night.rules.award !== null && !night.hasLevel(4))) return all;
   const trusted = sumsOf(night, part, sound);
-  if (!night.hasLevel(5) && printOfParts(all) === printOfParts(divided(trusted))) return all;
-  if (night.isOfEarlierRelease) return divided(sumsOf(night, part, []));
+  if (!night.hasLevel(5)) return printOfParts(all) === printOfParts(divided(trusted)) ? all : all.map(heldBack);
   const raised = [...new Set(units).difference(new Set(sound))].map((it) => withBallotsWithoutVotes(night, part, it));
   const highest = sumsOf(night, part, [...sound, ...raised]);
   const mixed = (sums: Sums, other: Sums, line: number): DividedPart[] =>
@@ -265,14 +264,13 @@ export function winnersOf(precincts: Precincts, part: Part, night = precincts.ni
   const decisions = night.decisionsIn(part);
   const ruled = decisions.rulings.length === 0 ? all : decide(night, part, units, decisions.rulings);
   const delegates = decidedDelegates(precincts.night, part, units, sound, decisions);
-  const isWaiting = delegates.some(({ waitsFor }) => waitsFor === "review");
-  // Before rule level 5, one delegate in doubt keeps all of them out of what a certification fixes.
-  const fixed = isWaiting && !night.hasLevel(5) ? [] : delegates;
+  const waitsFor = new Set(delegates.map((one) => one.waitsFor));
+  const fixed = waitsFor.has("all reviews") ? [] : delegates;
   const names = holders(fixed).map(([id]) => nameOf(part, id));
   return {
     ...ruled,
-    isLeftToParty: ruled.isLeftToParty || delegates.some(({ waitsFor }) => waitsFor === "ruling"),
-    isInDoubt: isWaiting,
+    isLeftToParty: ruled.isLeftToParty || waitsFor.has("ruling") || waitsFor.has("all reviews"),
+    isInDoubt: waitsFor.has("review"),
     print: `${ruled.print} ${printOfParts(fixed)} ${names.sort()}`,
   };
 }

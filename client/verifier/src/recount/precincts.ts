@@ -51,9 +51,8 @@ export class Precincts {
 
   /** The precincts at an earlier size. They keep all rulings: a ruling completes an outcome, and does not correct it. */
   at(size: number): Precincts {
-    const { records, rulings, isOfEarlierRelease } = this.night;
-    const earlier = new Precincts(records, size);
-    Object.assign(earlier.night, { rulings, isOfEarlierRelease });
+    const earlier = new Precincts(this.night.records, size);
+    earlier.night.rulings = this.night.rulings;
     return earlier;
   }
 

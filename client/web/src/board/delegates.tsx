@@ -34,13 +34,13 @@ export function DelegateTable({ totals }: { totals: Totals }): JSX.Element | nul
 
 function PartTable({ totals, part, isOpen }: { totals: Totals; part: Part; isOpen: boolean }): JSX.Element {
   const title = say.parts[part.part] ?? part.part.replace(/^district/, say.district);
-  const canRise = part.being_checked > 0 || part.open === part.seats;
   const rows = part.lines.map((line) => {
     const group = totals.groups.find(({ id }) => id === line.group);
-    return { ...line, name: label(group?.name ?? line.name), withdrawn: group?.withdrawn };
+    const name = label(group?.name ?? line.name);
+    return { ...line, name, delegates: line.delegates ?? 0, withdrawn: group?.withdrawn };
   });
   const winners = rows.filter(({ delegates }) => delegates > 0);
-  const outcome = winners.map(({ name, delegates }) => `${name}\u00a0${delegateCount(delegates, canRise)}`);
+  const outcome = winners.map((row) => `${row.name}\u00a0${delegateCount(row.delegates, row.can_rise)}`);
   return (
     <details open={isOpen}>
       <summary>
@@ -49,7 +49,7 @@ function PartTable({ totals, part, isOpen }: { totals: Totals; part: Part; isOpe
       <table>
         <TableHead titles={[words.candidate, setsOf(totals)[0]?.name ?? "", words.share, say.quota, say.delegates]} />
         <tbody>
-          {rows.map(({ group, name, withdrawn, total, share, quota, delegates }) => (
+          {rows.map(({ group, name, withdrawn, total, share, quota, delegates, can_rise }) => (
             <tr key={group}>
               <th scope="row">
                 <span translate={false}>{name}</span> {withdrawn && <small class="tag">{words.withdrawn}</small>}
@@ -57,7 +57,7 @@ function PartTable({ totals, part, isOpen }: { totals: Totals; part: Part; isOpe
               <td>{total}</td>
               <td>{share ? `${share}%` : "–"}</td>
               <td>{quota ?? "–"}</td>
-              <td>{delegateCount(delegates, canRise)}</td>
+              <td>{delegateCount(delegates, can_rise)}</td>
             </tr>
           ))}
         </tbody>

@@ -37,7 +37,7 @@ export function Race({ totals, area, choice }: { totals: Totals; area: Area; cho
   const national = isWhole ? rankingOf(totals.groups, area, 0).rows.filter((group) => group.national > 0) : [];
   const beingChecked = isWhole ? delegatesBeingChecked(totals) : 0;
   const hasNational = national.length + beingChecked > 0;
-  const delegates = national.map((group) => `${group.name} ${delegateCount(group.national, beingChecked > 0)}`);
+  const delegates = national.map((group) => `${group.name} ${delegateCount(group.national, group.national_can_rise)}`);
   const { impossible } = area.progress;
   const panel = sets.length > 1 ? { role: "tabpanel" as const, "aria-labelledby": `tab-${set.id}` } : {};
   return (
@@ -122,14 +122,15 @@ function Table({ totals, area, set, hasNational }: { totals: Totals; area: Area;
   const shown = Math.max(LEADERS, rowsOfSeats(area.outcome ?? undefined));
   const others = rows.length > shown + 1 ? rows.slice(shown) : [];
   const most = Math.max(1, outcome?.threshold?.votes ?? 0, ...rows.map(({ value }) => value));
-  const added = (column: "value" | "national"): number => others.reduce((all, row) => all + row[column], 0);
+  const added = (of: Row[], column: "value" | "national"): number => of.reduce((all, row) => all + row[column], 0);
+  const canRise = (of: Row[]): boolean => of.some((row) => row.national_can_rise);
   const printedShare = ({ share }: Row) => (share === "" || (area === totals.whole && set.at === 0) ? share : null);
   const sum = outcome?.threshold?.base ?? sumForShares(rows);
-  const figures = (value: number, national: number, printed?: string | null) => (
+  const figures = (of: Row[], printed?: string | null) => (
     <>
-      <td class="value">{set.format(value)}</td>
-      <td class="share">{shareOf(printed, value, sum)}</td>
-      {hasNational && <td class="wider">{delegateCount(national, delegatesBeingChecked(totals) > 0)}</td>}
+      <td class="value">{set.format(added(of, "value"))}</td>
+      <td class="share">{shareOf(printed, added(of, "value"), sum)}</td>
+      {hasNational && <td class="wider">{delegateCount(added(of, "national"), canRise(of))}</td>}
     </>
   );
   return (
@@ -158,7 +159,7 @@ function Table({ totals, area, set, hasNational }: { totals: Totals; area: Area;
               <i class={colourOf(row)} style={{ width: `${(96 * row.value) / most}%` }} />
               <ThresholdMark outcome={outcome} id={row.id} at={at} full={most / 0.96} />
             </th>
-            {figures(row.value, row.national, printedShare(row))}
+            {figures([row], printedShare(row))}
           </tr>
         ))}
         {others.length > 0 && (
@@ -168,7 +169,7 @@ function Table({ totals, area, set, hasNational }: { totals: Totals; area: Area;
                 {isOpen ? words.fewer : words.otherCandidates(others.length)}
               </button>
             </th>
-            {!isOpen && figures(added("value"), added("national"))}
+            {!isOpen && figures(others)}
           </tr>
         )}
       </tbody>

@@ -13,7 +13,6 @@ use crate::national_delegates::{Apportionment, OpenSeats, Votes};
 use crate::quantity::Delegates;
 use crate::roster::Roster;
 use crate::rules::{ContestRules, DelegateRounding, DelegateRule};
-use crate::ruling::Part;
 use crate::sde::Score;
 
 pub(super) fn can_change(
@@ -66,10 +65,7 @@ pub(super) fn can_change(
         return winners.len() > 1;
     }
     rule.parts().into_iter().any(|(part, seats)| {
-        let own_votes = match &part {
-            Part::District(id) => fixed_votes.districts.get_key_value(id),
-            Part::Seats | Part::AtLarge | Part::PartyLeaders => None,
-        };
+        let own_votes = fixed_votes.dividing_district(&part);
         let own_cases = own_votes.map(|(id, votes)| cases_in(Some(id), votes));
         let cases = own_cases.as_ref().unwrap_or(&statewide);
         outcomes_differ(rule, cases, seats, fixed_votes.passed_over(&part))

@@ -22,6 +22,10 @@ fn of_contest_lets_only_delegates_stand_that_the_true_figure_gives_too() {
             for (group, seats) in &standing.by_group {
                 assert!(*seats <= truth.seats_of(group), "{group} in {contest:?}");
             }
+            if standing.in_doubt.get() > 0 {
+                let mut winners = truth.by_group.keys();
+                assert!(winners.all(|it| standing.can_rise(it)), "{contest:?}");
+            }
             let given: u64 = standing.by_group.values().map(|it| it.get()).sum();
             let others = standing.open_seats().get() + standing.in_doubt.get();
             assert_eq!(given + others, standing.seats.get(), "{contest:?}");
@@ -65,6 +69,35 @@ fn of_contest_below_level_5_keeps_delegates_that_are_the_same_without_the_sheet(
         contest.rules = ElectionRules::parse(&rules.replace("level 5\n", level)).unwrap();
         assert_eq!(contest.delegates_text(), expected, "{level}");
     }
+}
+
+#[test]
+fn of_contest_below_level_5_holds_back_all_delegates_if_the_sheet_moves_one() {
+    let mut contest = Contest::new(TEN_AT_LARGE, &["ash 70 elm 30", "ash 0 elm 20"]);
+    contest.precincts[1].mistype("elm", 21);
+    let rules = contest.rules.to_string().replace("level 5", "level 4");
+    contest.rules = ElectionRules::parse(&rules).unwrap();
+    let ranking = contest.ranking();
+    assert_eq!(ranking.delegates(), None);
+    assert_eq!(
+        with_full_stops(ranking.national_sentences(false)),
+        "No delegates yet: 1 precinct is being checked."
+    );
+    assert!(!ranking.leaves_nothing_open());
+    let table = &ranking.held_back_table()[0];
+    assert_eq!(table.lines[0].votes, "70");
+    assert_eq!(table.allocation.in_doubt, table.allocation.seats);
+}
+
+#[test]
+fn count_in_words_is_plain_for_a_candidate_who_cannot_reach_the_threshold() {
+    let rule = democratic_rule(&[], 10, 0).to_string();
+    let mut contest = Contest::new(&rule, &["ash 70 elm 30 fir 2", "ash 0 elm 20 fir 0"]);
+    contest.precincts[1].mistype("elm", 21);
+    let ranking = contest.ranking();
+    let delegates = ranking.delegates().unwrap();
+    let counts = ["ash", "elm", "fir"].map(|it| delegates.count_in_words(&id(it)));
+    assert_eq!(counts, ["6+", "3+", "0"]);
 }
 
 #[test]

@@ -19,12 +19,20 @@ fn ruling(part: &str, among: &str, shares: &str) -> Ruling {
 #[test]
 fn ruling_settles_the_question_that_it_repeats() {
     let threshold = TEN_AT_LARGE.replace('|', "|delegates qualify at-least 40/100|");
+    let most_votes = TEN_AT_LARGE.replace("largest-fraction", "most-votes");
     for (lines, votes, ruling, start) in [
         (
             TEN_AT_LARGE,
             TIED_VOTES,
             ruling("at-large", "ash elm", "elm 1"),
             "Delegates: ash 5, elm 5. The party's ruling gives 1 delegate to elm. ash has",
+        ),
+        (
+            most_votes.as_str(),
+            "ash 50 elm 50",
+            ruling("at-large", "ash elm", "elm 10"),
+            "Delegates: elm takes all 10, with 50.0% of the votes. \
+             The party's ruling gives 10 delegates to elm. ash and elm have the same number of votes.",
         ),
         (
             threshold.as_str(),
@@ -65,6 +73,29 @@ fn ruling_settles_the_question_that_it_repeats() {
         assert_eq!(after.party_questions(), [], "{votes}");
         assert!(after.leaves_nothing_open(), "{votes}");
     }
+}
+
+#[test]
+fn party_questions_is_empty_without_a_vote() {
+    let contest = Contest::new(TEN_AT_LARGE, &["ash 0 elm 0"]);
+    assert_eq!(contest.ranking().party_questions(), []);
+}
+
+#[test]
+fn can_rise_is_true_only_for_those_who_are_tied() {
+    let contest = Contest::new(TEN_AT_LARGE, &["ash 45 elm 35 fir 20"]);
+    let tables = contest.ranking().delegate_table();
+    let can_rise = ["ash", "elm", "fir"].map(|it| tables[0].allocation.can_rise(&id(it)));
+    assert_eq!(can_rise, [true, true, false]);
+}
+
+#[test]
+fn headline_names_the_ruling_on_a_tie() {
+    let mut contest = Contest::new("seats 2", &["ash 9 elm 5 fir 5"]);
+    let ruling = ruling("seats", "elm fir", "fir 1");
+    contest.decisions.rulings.push(ruling);
+    let text = contest.ranking().headline_text();
+    assert!(text.ends_with("has broken the tie for fir."), "{text}");
 }
 
 #[test]

@@ -24,8 +24,8 @@ pub(super) fn parts_as_printed(page: &Value) -> Value {
                 share.as_deref().unwrap_or("-"),
                 line["quota"].as_str().unwrap_or("-"),
                 caucus::delegate_count(
-                    line["delegates"].as_u64().unwrap(),
-                    part["being_checked"] != 0
+                    line["delegates"].as_u64().unwrap_or(0),
+                    line["can_rise"] == true
                 )
             ])
         });
@@ -151,7 +151,7 @@ pub(super) fn items(list: &Value) -> impl Iterator<Item = &Value> {
 }
 
 fn sum_of<'v>(objects: impl Iterator<Item = &'v Value>, field: &str) -> u64 {
-    objects.map(|it| it[field].as_u64().unwrap()).sum()
+    objects.filter_map(|it| it[field].as_u64()).sum()
 }
 
 fn name_of(part: &Value) -> String {

@@ -153,6 +153,9 @@ struct Group {
     can_lead: bool,
     /// Its national delegates by these results, without those that are being checked.
     national: u64,
+    /// Whether it could get one of the delegates that are being checked. Absent if it could not.
+    #[serde(skip_serializing_if = "std::ops::Not::not")]
+    national_can_rise: bool,
     /// Its share in percent, as it is printed; empty if it has none.
     #[serde(skip_serializing_if = "Option::is_none")]
     share: Option<String>,
@@ -350,11 +353,13 @@ impl Counties {
 }
 
 fn districts(contest: &ContestResult) -> Vec<District> {
-    let parts = contest.delegate_parts().iter();
+    let held_back = contest.ranking().map_or_default(Ranking::held_back_table);
+    let held_back = held_back.into_iter().map(DelegatePart::new);
+    let parts = contest.delegate_parts().iter().cloned().chain(held_back);
     let districts = parts.filter_map(|table| match &table.part {
         Part::District(id) if !id.is_statewide() => Some(District {
             id: id.to_string(),
-            table: table.clone(),
+            table,
         }),
         Part::District(_) | Part::Seats | Part::AtLarge | Part::PartyLeaders => None,
     });
@@ -415,6 +420,7 @@ fn groups(contest: &ContestResult, colours: Option<&Colours>) -> Vec<Group> {
         withdrawn: contest.withdrawn.contains(&group.id),
         can_lead: rules.can_lead(&group.id),
         national: national.map_or(0, |it| it.seats_of(&group.id).get()),
+        national_can_rise: national.is_some_and(|it| it.is_contender(&group.id)),
         share: ranking.map(|it| it.share_of(&group.id).unwrap_or_default()),
     });
     groups.collect()

@@ -16,7 +16,7 @@ export const delegatesBeingChecked = ({ delegates = [] }: components["schemas"][
   delegates.reduce((sum, part) => sum + part.being_checked, 0);
 
 /** A number of delegates. If it can rise, none is unknown and never 0. */
-export const delegateCount = (number: number, canRise: boolean): string =>
+export const delegateCount = (number: number, canRise = false): string =>
   !canRise ? count(number) : number > 0 ? `${count(number)}+` : "?";
 
 /** A margin above zero is never shown as 0.0. A small one gets as many decimals as it needs. */
