@@ -100,6 +100,12 @@ impl<T: Tables> View<'_, T> {
 
     fn is_about_published_unit(&self, index: LeafIndex) -> Result<bool, Fault> {
         let leaf = rows::parsed_leaf(self.tables, index)?;
+        // An answer names no unit, but its dispute does.
+        if let Leaf::Answer(answer) = &*leaf
+            && let Some(dispute) = self.leaf_by_hash(&answer.to)?
+        {
+            return self.is_about_published_unit(dispute);
+        }
         leaf.unit().map_or(Ok(false), |unit| {
             self.may_read_unit(&ReadAccess::Nothing, unit)
         })
