@@ -81,7 +81,7 @@ fn statement_of_iowa_2012_names_corrected_and_lost_precincts() {
         "Candidate Votes Share Santorum 29,839 34.8% Elected Romney 29,805 34.8% Paul 26,036 30.4%",
         "Polk 29,839 29,805 26,036 Total 29,839 29,805 26,036",
         "Report, entry 9 Romney: 17 (16) A review took another record on February",
-        "No report: 8 Cerro Gordo: Mason City Ward 2, Precinct 3; Emmet: Estherville Ward 2;",
+        "Report voided: 8 Cerro Gordo: Mason City Ward 2, Precinct 3; Emmet: Estherville Ward 2;",
         &format!("Certification {code}"),
     ] {
         assert!(text.contains(expected), "{expected} in {text}");

@@ -240,8 +240,12 @@ impl<'a, T: Tables> View<'a, T> {
     /// [`Self::unit_counts`] without the test line.
     pub fn precinct_counts(&self) -> Result<UnitCounts, Fault> {
         let mut counts = self.unit_counts()?;
-        let roster = self.shared_roster()?;
+        // The roster of one contest is a copy, which takes time for every precinct.
+        let roster = self.of_contest(None).shared_roster()?;
         for unit in roster.iter().flat_map(|it| it.test_units()) {
+            if !self.includes_unit(unit)? {
+                continue;
+            }
             let standing = self.standing(&unit.id)?;
             let is_disputed =
                 counts.disputed > 0 && self.open_dispute_counts()?.contains_key(&unit.id);
@@ -414,6 +418,12 @@ impl<'a, T: Tables> View<'a, T> {
     pub fn is_revoked(&self, key: &KeyReference) -> Result<bool, Fault> {
         let row = rows::KEYS.get_shared(self.tables, key)?;
         Ok(row.is_some_and(|row| row.revoked.is_some()))
+    }
+
+    /// Whether a key was revoked or replaced. False for an unknown key.
+    pub fn is_out_of_force(&self, key: &KeyReference) -> Result<bool, Fault> {
+        let row = rows::KEYS.get_shared(self.tables, key)?;
+        Ok(row.is_some_and(|row| !row.is_in_force()))
     }
 
     pub fn knows_revoked_key_named(&self, name: &str) -> Result<bool, Fault> {

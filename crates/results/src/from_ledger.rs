@@ -63,6 +63,7 @@ impl Publication {
             log_head: state.log_head,
             withdrawn_groups: result.withdrawn.clone(),
             units: rows.map(|(it, _)| it.row).collect(),
+            removed_units: result.removed_units().cloned().collect(),
             national_delegates: national.collect(),
             national_in_doubt: in_doubt.filter(|(_, it)| *it > Delegates::ZERO).collect(),
             official: result.official,

@@ -69,6 +69,7 @@ pub(crate) fn current_sheet<T: Tables>(
 impl PrecinctRow {
     /// A recorded unit, without figures that may not be shown.
     pub fn of(unit_view: UnitView, worth_inputs: &WorthInputs, visibility: Visibility) -> Self {
+        let is_voided = unit_view.is_voided();
         let UnitView { unit, release, .. } = unit_view;
         let may_show = visibility == Visibility::Everything || release == Release::Released;
         let sheet = unit_view.worksheet.zip(unit_view.recomputed_award);
@@ -98,6 +99,7 @@ impl PrecinctRow {
             row: UnitRow {
                 unit: unit.id,
                 standing: unit_view.standing,
+                is_voided,
                 marks: unit_view.marks,
                 findings: findings.map(|it| it.finding.code).collect(),
                 report: match (unit_view.head, figures) {

@@ -6,8 +6,9 @@
 //! National delegates being checked | <Candidate>, Quota… | Votes that move a delegate | How the delegates are divided
 //! ```
 //!
-//! The first row is the total, then come the counties and pools, the precincts, and the parts of the national
-//! delegates: the districts, then those that the whole state divides. Only a contest with such delegates has their columns. Cells of unpublished figures are
+//! The first row is the total, then come the counties and pools, the precincts, those that were closed or merged, and
+//! the parts of the national delegates: the districts, then those that the whole state divides.
+//! Only a contest with such delegates has their columns. Cells of unpublished figures are
 //! empty. The test line has no row. The file is CSV in UTF-8 with a byte order mark, without which Excel misreads accents.
 //! Only an election with several contests has the column `Contest`. Only the total has the outcome. An area with a
 //! split precinct has no sum of the ballots cast, because some of them lack the contest. Precincts without a county have
@@ -18,6 +19,7 @@ use std::collections::BTreeMap;
 use caucus::{
     Basis, Column, ColumnId, ContestRules, Group, GroupId, Part, SheetRules, Standing, Unit,
 };
+use ledger::RemovedUnit;
 use receipt::ElectionKind;
 
 use crate::areas::{area_rows, percent_rounded_down};
@@ -91,12 +93,7 @@ fn write(publication: &Publication, rules: &ContestRules) -> Result<Vec<u8>, csv
     let outcome = publication.outcome(rules);
     let parts = outcome.map_or_default(|it| DelegatePart::all(&it.ranking));
     let units: Vec<UnitWithRow<'_>> = publication.unit_rows().collect();
-    let mut areas: BTreeMap<(&str, PlaceId<'_>), Vec<UnitWithRow<'_>>> = BTreeMap::new();
-    for (unit, row) in &units {
-        let place = publication.county_or_pool_of(unit);
-        let name = area_name(&publication.roster, &publication.rules, unit);
-        areas.entry((name, place)).or_default().push((unit, row));
-    }
+    let areas = by_area(publication);
     let repeated_cells: Vec<String> = repeated_cells(publication).collect();
     let mut write_row = |cells: Vec<String>, mut extra: Vec<String>| {
         extra.resize(
@@ -128,6 +125,9 @@ fn write(publication: &Publication, rules: &ContestRules) -> Result<Vec<u8>, csv
             write_row(row, extra(*place, &[*unit]))?;
         }
     }
+    for removed in &publication.removed_units {
+        write_row(removed_row(publication, &columns, removed), Vec::new())?;
+    }
     let sized_parts = rules.national_rule().map_or_default(|it| it.parts());
     for (part, _) in sized_parts.iter().filter(|(_, seats)| seats.get() > 0) {
         let (level, place, units) = area_of_part(publication, rules, part, &units);
@@ -138,6 +138,17 @@ fn write(publication: &Publication, rules: &ContestRules) -> Result<Vec<u8>, csv
         write_row(figures([level.into(), part.name()], place, &units), cells)?;
     }
     Ok([BYTE_ORDER_MARK, &crate::csv_bytes(table)?].concat())
+}
+
+/// The precincts of each county and pool, ascending by its name.
+fn by_area(publication: &Publication) -> BTreeMap<(&str, PlaceId<'_>), Vec<UnitWithRow<'_>>> {
+    let mut areas: BTreeMap<_, Vec<_>> = BTreeMap::new();
+    for (unit, row) in publication.unit_rows() {
+        let place = publication.county_or_pool_of(unit);
+        let name = area_name(&publication.roster, &publication.rules, unit);
+        areas.entry((name, place)).or_default().push((unit, row));
+    }
+    areas
 }
 
 /// The level of a part's row, and the place and precincts whose votes divide it.
@@ -177,19 +188,21 @@ fn delegate_headings(rules: &ContestRules) -> Vec<String> {
     headings
 }
 
-/// Each group's delegates in these parts, the open ones, and those that are being checked. Empty without a part.
+/// Each group's delegates in these parts, the open ones, and those that are being checked. Empty without a part. A
+/// number that is not known yet has an empty cell.
 fn delegate_cells(rules: &SheetRules, parts: &[DelegatePart]) -> Vec<String> {
     let of_groups = rules.groups().iter().map(|group| {
         let lines = parts.iter().flat_map(|it| &it.lines);
         let lines = lines.filter(|it| it.group == group.id.as_str());
-        lines.map(|it| it.delegates).sum::<u64>()
+        let counts = lines.map(|it| it.delegates);
+        let sum: u64 = counts.clone().flatten().sum();
+        Some(sum).filter(|sum| *sum > 0 || counts.clone().all(|it| it.is_some()))
     });
     let open = parts.iter().map(|it| it.open).sum();
     let being_checked = parts.iter().map(|it| it.being_checked).sum();
-    let counts = of_groups
-        .chain([open, being_checked])
-        .map(|it| it.to_string());
-    counts.filter(|_| !parts.is_empty()).collect()
+    let counts = of_groups.chain([Some(open), Some(being_checked)]);
+    let cells = counts.map(|count| count.map_or_default(|it| it.to_string()));
+    cells.filter(|_| !parts.is_empty()).collect()
 }
 
 /// The cells of [`delegate_headings`] for one part.
@@ -338,7 +351,9 @@ fn unit_row(
         (Some(it), group) => it.worksheet.number(column.column, group).to_string(),
     });
     let has_warning = shown.is_some() && is_impossible(unit, row);
-    let note = has_warning.then_some("These figures cannot be right");
+    let warning = has_warning.then_some("These figures cannot be right");
+    let void_note = "Its report was taken out of the results";
+    let note = row.is_voided.then_some(void_note).or(warning);
     let first_cells = [
         "Precinct".to_owned(),
         csv_name("County", area),
@@ -349,6 +364,34 @@ fn unit_row(
     ];
     let cells = first_cells.into_iter().chain(figures);
     cells.chain([note.unwrap_or("").to_owned()]).collect()
+}
+
+/// A closed or merged precinct has a level of its own, so that it is in no count of the rows of precincts.
+fn removed_row(
+    publication: &Publication,
+    columns: &[FigureColumn<'_>],
+    removed: &RemovedUnit,
+) -> Vec<String> {
+    let (status, note) = match &removed.merged_into {
+        None => ("Closed", "It did not meet".to_owned()),
+        Some(id) => {
+            let removed_units = publication.removed_units.iter().map(|it| &it.unit);
+            let mut units = publication.roster.units().chain(removed_units);
+            let host = units.find(|it| it.id == *id);
+            let name = host.map_or(id.as_str(), |it| &it.name);
+            ("Merged", format!("Its votes are counted with {name}"))
+        }
+    };
+    let area = area_name(&publication.roster, &publication.rules, &removed.unit);
+    let mut cells = vec![
+        "Former precinct".to_owned(),
+        csv_name("County", area),
+        csv_name("Precinct", &removed.unit.name),
+        status.to_owned(),
+    ];
+    cells.resize(FIRST_HEADINGS.len() + columns.len(), String::new());
+    cells.push(csv_text(&note));
+    cells
 }
 
 fn is_impossible(unit: &Unit, row: &UnitRow) -> bool {

@@ -13,7 +13,7 @@ use caucus::{
     FindingCode, GroupId, Results, Roster, Score, SheetRules, Standing, Unit, UnitId, Worksheet,
     words,
 };
-use ledger::{Head, Mark};
+use ledger::{Head, Mark, RemovedUnit};
 use receipt::ElectionKind;
 use tlog::{Hash, TreeSize};
 
@@ -47,6 +47,8 @@ pub struct Publication {
     pub withdrawn_groups: Vec<GroupId>,
     /// Every unit of the roster, ascending by id.
     pub units: Vec<UnitRow>,
+    /// The units that were closed or merged, ascending by id.
+    pub removed_units: Vec<RemovedUnit>,
     /// The sums of the released units without the test line, on every basis.
     pub results: BTreeMap<Basis, Results>,
     /// National delegates, on every basis that has them, in the order of the rules.
@@ -79,6 +81,8 @@ pub struct LogHead {
 pub struct UnitRow {
     pub unit: UnitId,
     pub standing: Standing,
+    /// Whether it has no report because registrars have voided it.
+    pub is_voided: bool,
     pub marks: BTreeSet<Mark>,
     /// Its findings: errors, and facts worth knowing.
     pub findings: BTreeSet<FindingCode>,

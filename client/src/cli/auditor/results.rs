@@ -318,7 +318,10 @@ impl Snapshot {
                 unit.name.clone(),
                 describe::state_text(&unit.standing).to_owned(),
                 unit.seq.to_string(),
-                people_count(unit).to_string(),
+                match unit.groups.as_slice() {
+                    [] => "-".to_owned(),
+                    _ => people_count(unit).to_string(),
+                },
                 rivals.into_iter().chain(withheld).chain(marks).joined(", "),
             ]
         };

@@ -43,10 +43,10 @@ export function UnitList({ units, nameOf }: { units: readonly ListedUnit[]; name
   );
 }
 
-export const UnitState = ({ unit: { state, impossible } }: { unit: ListedUnit }) => (
+export const UnitState = ({ unit: { state, impossible, voided } }: { unit: ListedUnit }) => (
   <small>
     <i class={`dot ${state}`} />
-    {words.state[state]}
+    {words.state[voided ? "voided" : state]}
     {impossible && "†"}
   </small>
 );

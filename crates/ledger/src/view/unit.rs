@@ -125,6 +125,12 @@ pub struct RecountView {
 }
 
 impl UnitView {
+    /// Whether registrars have voided its report, and no other has come since.
+    pub fn is_voided(&self) -> bool {
+        let mut records = self.other_records.iter();
+        self.head.is_none() && records.any(|it| it.standing == RecordStanding::Voided)
+    }
+
     pub fn disputes_answered_by(&self, act: LeafIndex) -> impl Iterator<Item = LeafIndex> {
         let is_answered = move |it: &&DisputeView| it.answer.is_some_and(|(leaf, _)| leaf == act);
         let answered_disputes = self.disputes.iter().filter(is_answered);
@@ -314,6 +320,20 @@ impl<T: Tables> View<'_, T> {
         let ids = self.open_dispute_counts()?.into_keys();
         let units = ids.filter_map(|id| self.unit_on_roster(&id).transpose());
         units.collect()
+    }
+
+    /// The units of the whole election that [are voided](UnitView::is_voided). It reads no other unit.
+    pub fn voided_units(&self) -> Result<BTreeSet<UnitId>, Fault> {
+        let mut units = BTreeSet::new();
+        for ((record_set, _), row) in rows::OTHER_RECORDS.all(self.tables)? {
+            if let RecordSet::VoidedOrStray(unit) = record_set
+                && row.standing == RecordStanding::Voided
+                && self.shared_status(&unit)?.head.is_none()
+            {
+                units.insert(unit);
+            }
+        }
+        Ok(units)
     }
 
     pub(super) fn open_dispute_counts(&self) -> Result<BTreeMap<UnitId, u64>, Fault> {

@@ -85,6 +85,7 @@ pub(super) fn statement(view: &View<'_, Memory>) -> Vec<PrintedContest> {
     let blocks = document.statement(Paper::Letter).unwrap().blocks;
     let mut sections = delegate_sections(&blocks).into_iter();
     for block in blocks {
+        check_precinct_table(&block);
         if let Block::LabelledRows(rows) = &block {
             // A second line counts the precincts without a report.
             let first_lines = rows.iter().map(|it| it.title.lines().take(1).collect());
@@ -116,6 +117,30 @@ pub(super) fn statement(view: &View<'_, Memory>) -> Vec<PrintedContest> {
         }
     });
     printed.collect()
+}
+
+/// The rows that name a district add up to its row in the first column. A sum has the mark of any of its precincts.
+fn check_precinct_table(block: &Block) {
+    let Block::TableWithBold { columns, rows } = block else {
+        return;
+    };
+    if !matches!(&columns[0], Column::Text(name, _) if name == "Precinct") {
+        return;
+    }
+    let number = |cells: &[String]| cells[1].replace(',', "").parse::<u64>().ok();
+    let is_marked = |cells: &[String]| cells[0].ends_with(" (!)");
+    for (_, total) in rows.iter().filter(|(is_bold, _)| *is_bold) {
+        let district = total[0].trim_end_matches(" (!)").strip_prefix("District ");
+        let suffix = district.map_or_default(|id| format!("(district {id})"));
+        let precincts = rows.iter().filter(|(is_bold, _)| !is_bold);
+        let precincts = precincts.map(|(_, cells)| cells.as_slice());
+        let mut precincts = precincts.filter(|it| it[0].contains(&suffix));
+        if let Some(expected) = number(total).filter(|_| district.is_some()) {
+            let sum: u64 = precincts.clone().filter_map(number).sum();
+            assert_eq!(sum, expected, "{rows:?}");
+        }
+        assert_eq!(precincts.any(is_marked), is_marked(total), "{rows:?}");
+    }
 }
 
 /// The parts of the delegates, for each contest that has any.

@@ -180,9 +180,11 @@ pub(crate) fn unchecked_precincts(
     canvass: &Canvass,
 ) -> Result<Vec<Block>, Fault> {
     let mut names: BTreeMap<&str, Vec<String>> = BTreeMap::new();
+    let voided_units = source.view.voided_units()?;
     for (precinct, row) in source.result.precincts().zip(&canvass.units) {
         let unit = precinct.unit;
         let label = match (precinct.standing, row.paper) {
+            _ if voided_units.contains(&unit.id) => "Report voided",
             (Standing::NotReported, _) => "No report",
             (Standing::UnderReview, _) => "Under review",
             (_, PaperState::Missing) if canvass.has_paper => "Without a signed sheet",

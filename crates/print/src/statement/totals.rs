@@ -1,14 +1,15 @@
 //! The tables of a statement's totals.
 
-use std::collections::BTreeSet;
+use std::collections::{BTreeMap, BTreeSet};
 use std::iter::once;
 
 use crate::pdf::statement::{Block, Column};
 use caucus::{
-    Basis, Line, NationalDelegates, Ranking, ResultRow, SheetRules, Unit, UnitId, with_commas,
+    Basis, ContestRules, Line, NationalDelegates, Ranking, ResultRow, SheetRules, UnitId,
+    with_commas,
 };
 use ledger::{Fault, Tables};
-use results::{ContestResult, DelegatePart, Figures, LineOutcome};
+use results::{ContestResult, DelegatePart, Figures, LineOutcome, PrecinctState};
 
 use crate::statement::source::{Contest, StatementFacts, capitalise};
 
@@ -18,8 +19,14 @@ const MAX_COLUMNS: usize = 8;
 /// An election with more precincts, in several counties, lists them only on request.
 const MAX_PRECINCTS: usize = 100;
 
-/// A place with its sums. They are empty if it has no report.
-type NamedSums = (String, Vec<ResultRow>);
+/// A row of a table by county or by precinct.
+struct Place {
+    name: String,
+    /// Empty if it has no report.
+    sums: Vec<ResultRow>,
+    /// Whether it adds up rows above it.
+    is_total: bool,
+}
 
 /// A number that each candidate has.
 #[derive(Clone, Copy)]
@@ -133,8 +140,7 @@ pub(crate) fn delegate_section(
     let districtless = roster.real_units();
     let districtless = districtless.filter(|it| roster.district_of(rules, it).is_none());
     let districtless: Vec<String> = districtless.map(|it| source.unit_name(it)).collect();
-    let has_districts = rule.districts.iter().any(|(id, _)| !id.is_statewide());
-    if has_districts && !districtless.is_empty() {
+    if has_districts(rules) && !districtless.is_empty() {
         let names = districtless.join("; ");
         blocks.push(Block::SmallPrint(format!(
             "These precincts count in no district: {names}."
@@ -146,15 +152,16 @@ pub(crate) fn delegate_section(
     for part in parts {
         let rows = part.lines.iter().map(|it| {
             let share = it.share.as_ref().map(|it| format!("{it}%"));
+            let delegates = it.delegates.unwrap_or_default();
             let numbers = [
                 Some(it.total.clone()),
                 share,
                 it.quota.clone(),
-                Some(caucus::delegate_count(it.delegates, part.being_checked > 0)),
+                Some(caucus::delegate_count(delegates, it.can_rise)),
             ];
             let numbers = numbers.map(|it| it.unwrap_or_else(|| "-".to_owned()));
             (
-                it.delegates > 0,
+                delegates > 0,
                 once(it.name.clone()).chain(numbers).collect(),
             )
         });
@@ -170,11 +177,17 @@ pub(crate) fn delegate_section(
     blocks
 }
 
+/// Whether districts divide national delegates.
+fn has_districts(rules: &ContestRules) -> bool {
+    let rule = rules.national_rule();
+    rule.is_some_and(|it| it.districts.iter().any(|(id, _)| !id.is_statewide()))
+}
+
 /// A row for each part, and a column for each candidate who has a delegate.
 fn overview_tables(ranking: &Ranking, parts: &[DelegatePart]) -> Vec<Block> {
     let seats_of = |line: &Line, part: &DelegatePart| {
         let own_line = part.lines.iter().find(|it| it.group == line.group.as_str());
-        own_line.map_or(0, |it| it.delegates)
+        own_line.and_then(|it| it.delegates).unwrap_or_default()
     };
     let column =
         |count: &dyn Fn(&DelegatePart) -> u64| -> Vec<u64> { parts.iter().map(count).collect() };
@@ -234,6 +247,12 @@ fn footnotes(
     {
         notes.push("Shares leave out the abstentions".to_owned());
     }
+    if progress.impossible > 0 {
+        let precincts = caucus::count_with_noun(progress.impossible, "precinct");
+        notes.push(format!(
+            "These totals include {precincts} whose figures cannot be right"
+        ));
+    }
     notes
 }
 
@@ -248,46 +267,97 @@ pub(crate) fn area_tables(
     let is_large = result.precincts().count() > MAX_PRECINCTS && source.is_multi_area;
     let listed_units = (lists_precincts || !is_large).then(|| result.read_rows(source.view));
     let listed_units = listed_units.transpose()?.unwrap_or_default();
+    let sheets = listed_units.iter();
+    let sheets = sheets.filter_map(|it| Some((&it.row.unit, it.row.report.figures()?)));
+    let sheets: BTreeMap<&UnitId, &Figures> = sheets.collect();
     let mut has_asterisks = false;
     for contest in &source.contests {
-        let roster = &contest.result.roster;
         let counties = counties(&contest.result);
         if is_large && counties.len() > 1 {
-            blocks.extend(place_tables("County", contest, &counties));
+            blocks.extend(place_tables("County", contest, counties));
         }
-        let units = listed_units.iter();
-        let units =
-            units.filter_map(|it| Some((roster.unit(&it.row.unit)?, it.row.report.figures())));
-        let units = units.filter(|(unit, _)| !roster.is_test_line(unit));
-        let precinct = |(unit, figures): (&Unit, Option<&Figures>)| {
-            let is_contradicted = contradicted_units.contains(&unit.id);
-            let asterisk = if is_contradicted { "*" } else { "" };
-            let rows = figures.map(|it| rows_of(&contest.result.rules, it));
-            (source.unit_name(unit) + asterisk, rows.unwrap_or_default())
-        };
-        let precincts: Vec<NamedSums> = units.map(precinct).collect();
-        if precincts.len() > 1 {
+        if !listed_units.is_empty() && contest.result.progress.units > 1 {
             has_asterisks |= !contradicted_units.is_empty();
-            blocks.extend(place_tables("Precinct", contest, &precincts));
+            let precincts = precincts(source, &contest.result, &sheets, contradicted_units);
+            blocks.extend(place_tables("Precinct", contest, precincts));
         }
     }
-    let note = has_asterisks
+    let asterisk_note = has_asterisks
         .then_some("* A signed record of this precinct differs from the figures that count.");
+    let impossible_note = (!blocks.is_empty() && result.progress.impossible > 0).then_some(
+        "(!) The figures of this precinct, or of a precinct in this sum, cannot be right.",
+    );
     let advice = (is_large && !lists_precincts)
         .then_some("With --precincts, the command at the end also prints each precinct.");
-    let notes = note.into_iter().chain(advice);
+    let notes = [asterisk_note, impossible_note, advice]
+        .into_iter()
+        .flatten();
     blocks.extend(notes.map(|it| Block::SmallPrint(it.to_owned())));
     Ok(blocks)
 }
 
+/// Each precinct. If districts divide delegates, the precincts of each stand together above their sum.
+fn precincts(
+    source: &StatementFacts<'_, impl Tables>,
+    contest: &ContestResult,
+    sheets: &BTreeMap<&UnitId, &Figures>,
+    contradicted_units: &BTreeSet<&UnitId>,
+) -> Vec<Place> {
+    let names_districts = has_districts(&contest.contest_rules);
+    let mut by_district: BTreeMap<_, Vec<PrecinctState<'_>>> = BTreeMap::new();
+    for precinct in contest.precincts() {
+        let district = contest.roster.district_of(&contest.rules, precinct.unit);
+        let district = district.filter(|_| names_districts);
+        by_district.entry(district).or_default().push(precinct);
+    }
+    let mut places = Vec::new();
+    for (district, precincts) in by_district {
+        let suffix = district.map_or_default(|id| format!(" (district {id})"));
+        for precinct in &precincts {
+            let id = &precinct.unit.id;
+            let name = source.unit_name(precinct.unit);
+            let asterisk = if contradicted_units.contains(id) {
+                "*"
+            } else {
+                ""
+            };
+            let mark = impossible_mark(precinct.is_impossible);
+            places.push(Place {
+                name: format!("{name}{suffix}{asterisk}{mark}"),
+                sums: sheets
+                    .get(id)
+                    .map_or_default(|it| rows_of(&contest.rules, it)),
+                is_total: false,
+            });
+        }
+        if let Some(id) = district {
+            let sums = contest.sums(Basis::Reported).districts.get(id);
+            let mark = impossible_mark(precincts.iter().any(|it| it.is_impossible));
+            places.push(Place {
+                name: format!("District {id}{mark}"),
+                sums: sums.cloned().unwrap_or_default(),
+                is_total: true,
+            });
+        }
+    }
+    places
+}
+
+/// The embedded font lacks the dagger of the results page.
+const fn impossible_mark(is_impossible: bool) -> &'static str {
+    if is_impossible { " (!)" } else { "" }
+}
+
 /// A table for each figure of a caucus, or one for the result of a count, with a row for each place and the total.
-fn place_tables(noun: &str, contest: &Contest, places: &[NamedSums]) -> Vec<Block> {
+fn place_tables(noun: &str, contest: &Contest, mut places: Vec<Place>) -> Vec<Block> {
     let rules = &*contest.result.contest_rules;
     let lines = contest.announcement.ranking.lines();
-    let total = (
-        "Total".to_owned(),
-        contest.result.sums(Basis::Reported).statewide.clone(),
-    );
+    let mark = impossible_mark(contest.result.progress.impossible > 0);
+    places.push(Place {
+        name: format!("Total{mark}"),
+        sums: contest.result.sums(Basis::Reported).statewide.clone(),
+        is_total: true,
+    });
     let (measures, sheet_wide) = match rules.award() {
         Some(_) => (Measure::all(rules), &[][..]),
         None => (vec![Measure::RankingSum], rules.form().room_columns()),
@@ -312,11 +382,11 @@ fn place_tables(noun: &str, contest: &Contest, places: &[NamedSums]) -> Vec<Bloc
             let cells = lines.iter().map(|it| measure.cell_text(rules, rows, it));
             cells.chain(sheet_wide_cells).collect()
         };
-        let all_rows = places.iter().map(|it| (false, it)).chain([(true, &total)]);
-        let all_rows: Vec<_> = all_rows
-            .map(|(is_total, (name, rows))| (is_total, name, numbers(rows)))
+        let rows = places.iter();
+        let rows: Vec<_> = rows
+            .map(|it| (it.is_total, &it.name, numbers(&it.sums)))
             .collect();
-        blocks.extend(split_tables(noun, &headings, &all_rows));
+        blocks.extend(split_tables(noun, &headings, &rows));
     }
     blocks
 }
@@ -360,18 +430,26 @@ fn rows_of(rules: &SheetRules, figures: &Figures) -> Vec<ResultRow> {
 }
 
 /// Each county and pool that has a precinct.
-fn counties(contest: &ContestResult) -> Vec<NamedSums> {
+fn counties(contest: &ContestResult) -> Vec<Place> {
     let roster = &contest.roster;
     let results = contest.sums(Basis::Reported);
-    let used_areas: BTreeSet<&str> = roster.real_units().map(|it| roster.area_of(it)).collect();
+    let mut has_impossible: BTreeMap<&str, bool> = BTreeMap::new();
+    for precinct in contest.precincts() {
+        let area = roster.area_of(precinct.unit);
+        *has_impossible.entry(area).or_default() |= precinct.is_impossible;
+    }
     let counties = roster.counties();
-    let counties = counties.filter(|it| used_areas.contains(it.id.as_str()));
-    let counties = counties.map(|it| (it.name.clone(), results.counties.get(&it.id)));
+    let counties = counties.map(|it| (it.id.as_str(), &it.name, results.counties.get(&it.id)));
     let pools = contest.rules.pools().iter();
-    let pools = pools.filter(|it| used_areas.contains(it.id.as_str()));
-    let pools = pools.map(|it| (it.name.clone(), results.pools.get(&it.id)));
-    let sums = |(name, rows): (_, Option<&Vec<_>>)| (name, rows.cloned().unwrap_or_default());
-    counties.chain(pools).map(sums).collect()
+    let pools = pools.map(|it| (it.id.as_str(), &it.name, results.pools.get(&it.id)));
+    let places = counties.chain(pools).filter_map(|(id, name, sums)| {
+        Some(Place {
+            name: format!("{name}{}", impossible_mark(*has_impossible.get(id)?)),
+            sums: sums.cloned().unwrap_or_default(),
+            is_total: false,
+        })
+    });
+    places.collect()
 }
 
 fn line_name(line: &Line) -> String {

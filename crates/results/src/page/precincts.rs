@@ -30,6 +30,9 @@ struct ListedUnit {
     state: &'static str,
     /// Whether its figures are published and cannot be right.
     impossible: bool,
+    /// True if it is `silent` because registrars have voided its report. Absent otherwise.
+    #[serde(skip_serializing_if = "Option::is_none")]
+    voided: Option<bool>,
     /// Absent unless it is published, and in the list of a whole election with contests.
     #[serde(skip_serializing_if = "Option::is_none")]
     lead: Option<Lead>,
@@ -48,24 +51,27 @@ struct Lead {
 }
 
 impl Precincts {
-    /// `view` must be the one from which the summary was read. It gives only the sheets, which a whole election with
-    /// contests does not need.
+    /// `view` must be the one from which the summary was read. It gives only the voids, and the sheets, which a whole
+    /// election with contests does not need.
     pub fn read<T: Tables>(view: &View<'_, T>, summary: &Summary) -> Result<Self, Fault> {
         let contest = summary.rules.only_contest();
         let sheets = contest.map(|_| summary.read_sheets(view));
         let sheets = sheets.transpose()?.unwrap_or_default();
+        let voided_units = view.voided_units()?;
         let listed = |unit: &Unit, state| ListedUnit {
             id: unit.id.to_string(),
             name: unit.name.clone(),
             area: summary.state.whole_roster.area_of(unit).to_owned(),
             state,
             impossible: false,
+            voided: None,
             lead: None,
         };
         let units = summary.precincts().enumerate().map(|(index, it)| {
             let sheet = sheets.get(index).and_then(Option::as_ref);
             ListedUnit {
                 impossible: it.is_impossible,
+                voided: voided_units.contains(&it.unit.id).then_some(true),
                 lead: contest
                     .zip(sheet)
                     .map(|(rules, sheet)| Lead::new(rules, sheet)),

@@ -62,6 +62,7 @@ pub(crate) fn publication(night: &Night, stage: impl Fn(usize) -> UnitStage) -> 
         UnitRow {
             unit: unit.id.clone(),
             standing: stage.standing(),
+            is_voided: false,
             marks: marks(stage, position),
             findings: finding_codes(night, &unit.id, stage),
             report: report(night, &totals, sheet, stage, &unit.id, position),
@@ -94,6 +95,7 @@ pub(crate) fn publication(night: &Night, stage: impl Fn(usize) -> UnitStage) -> 
         roster: night.roster.clone().into(),
         rules: night.rules.clone(),
         units,
+        removed_units: Vec::new(),
         results,
         national_delegates: BTreeMap::new(),
         national_in_doubt: BTreeMap::new(),

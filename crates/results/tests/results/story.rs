@@ -1,10 +1,12 @@
 //! A precinct's story.
 
-use caucus::{CountyId, Delegates, ElectionRules, Roster};
+use caucus::{Cell, ColumnId, CountyId, Delegates, ElectionRules, Roster};
 use receipt::Leaf;
-use receipt::leaf::{Role, RosterChange, RosterEdit, Scope};
-use results::page::{Precinct, Story};
+use receipt::leaf::{Answer, Role, RosterChange, RosterEdit, Scope, YesNo};
+use results::Download;
+use results::page::{Precinct, Precincts, Story};
 use serde_json::{Value, json};
+use testkit::Person;
 
 use crate::announcement::certify;
 use crate::poll::{Poll, reason, unit_id};
@@ -128,6 +130,37 @@ fn page_of_a_voided_precinct_has_only_figures_that_were_published() {
 }
 
 #[test]
+fn lists_name_voided_closed_and_merged_precincts() {
+    let mut poll = Poll::new();
+    let voided = |poll: &Poll| {
+        let list = json!(Precincts::read(&poll.view(), &poll.released()).unwrap());
+        let units = list["units"].as_array().unwrap().iter();
+        let voided = units.filter(|it| it["voided"] == true);
+        voided.map(|it| it["id"].clone()).collect::<Value>()
+    };
+    poll.void("p1");
+    assert_eq!(voided(&poll), json!(["p1"]));
+    poll.void("d2");
+    change_roster(&mut poll, RosterEdit::Close(unit_id("d2")));
+    let merge = RosterEdit::Merge {
+        from: unit_id("p2"),
+        into: unit_id("p1"),
+        delegates: Delegates::ZERO,
+    };
+    change_roster(&mut poll, merge);
+    let file = poll.file(Download::Press);
+    for row in [
+        "\nPrecinct,Polk,Polk 1,Not reported,0,1,,,,,Its report was taken out of the results,",
+        "\nFormer precinct,Doña Ana,Precinct 1-2,Closed,,,,,,,It did not meet,",
+        "\nFormer precinct,Polk,Polk 2,Merged,,,,,,,Its votes are counted with Polk 1,",
+    ] {
+        assert!(file.contains(row), "{row} in {file}");
+    }
+    poll.adopt("p1", poll.sheet(12, [7, 5, 0]));
+    assert_eq!(voided(&poll), json!([]));
+}
+
+#[test]
 fn pages_of_merged_precincts_name_each_other() {
     let mut poll = Poll::new();
     let merge = RosterEdit::Merge {
@@ -179,5 +212,22 @@ fn page_has_no_reason_that_an_embargo_hides() {
         let notes = page(&poll, "p1")["sheet"]["notes"].to_string();
         assert!(notes.contains("submission"), "{notes}");
         assert_eq!(notes.contains("a box was opened"), is_open, "{notes}");
+
+        let ballots = Cell::total(ColumnId::parse("ballots").unwrap());
+        let to = poll.dispute("p1", ballots, 13);
+        let answer = Answer {
+            header: poll.header(),
+            to,
+            upheld: YesNo::No,
+            reason: reason("the sheet says 12"),
+        };
+        let reviewer = [Person::Staff(Role::Reviewer, 2)];
+        let answer = poll.record_signed_by(&Leaf::Answer(answer), &reviewer);
+        let notes = page(&poll, "p1")["sheet"]["notes"].to_string();
+        assert!(notes.contains("the sheet says 12"), "{notes}");
+        poll.set_gate(Leaf::Hold, Scope::Unit(unit_id("p1")));
+        let index = poll.view().leaf_by_hash(&answer).unwrap().unwrap();
+        let public_reason = poll.view().public_reason_of(index).unwrap();
+        assert_eq!(public_reason.is_some(), is_open);
     }
 }

@@ -31,6 +31,9 @@ const HEADING_SPACE: f32 = 100.0;
 /// A row that is higher may continue on the next page.
 const MAX_UNBROKEN_HEIGHT: f32 = 250.0;
 
+/// A table with more rows may continue on the next page.
+const MAX_UNBROKEN_ROWS: usize = 40;
+
 #[derive(Debug, Clone, Copy)]
 pub(super) struct Style {
     pub(super) typeface: Typeface,
@@ -107,6 +110,11 @@ impl Layout {
                     layout.table(columns, rows.iter().map(|it| (false, it)));
                 }
                 Block::TableWithBold { columns, rows } => {
+                    // A heading must not be left alone at the end of its page.
+                    let previous = index.checked_sub(1).and_then(|it| blocks.get(it));
+                    if !matches!(previous, Some(Block::Heading(_))) {
+                        layout.ensure_space_for_table(columns, rows, blocks.get(index + 1));
+                    }
                     layout.table(columns, rows.iter().map(|(is_bold, it)| (*is_bold, it)));
                 }
                 Block::Signatures { qr_text, signers } => layout.signatures(qr_text, signers),
@@ -128,6 +136,31 @@ impl Layout {
             }
         }
         is_full
+    }
+
+    /// Keeps a short table on one page, together with the small print that follows it.
+    fn ensure_space_for_table(
+        &mut self,
+        columns: &[Column],
+        rows: &[(bool, Vec<String>)],
+        next: Option<&Block>,
+    ) {
+        if rows.len() > MAX_UNBROKEN_ROWS {
+            return;
+        }
+        let height_of = |cells: &[String]| {
+            let lines = self.row_lines(TABLE_BOLD, columns, cells.iter());
+            lines.iter().map(|_| CELL.height()).sum::<f32>() + PADDING
+        };
+        let headings: Vec<String> = columns.iter().map(Column::heading).cloned().collect();
+        // Each row asks for the space of a header too.
+        let mut height = 2.0 * height_of(&headings) + GAP;
+        height += rows.iter().map(|(_, cells)| height_of(cells)).sum::<f32>();
+        if let Some(Block::SmallPrint(text)) = next {
+            let lines = self.wrap(SMALL_PRINT, self.width, text);
+            height += lines.iter().map(|_| SMALL_PRINT.height()).sum::<f32>();
+        }
+        self.ensure_space(height.min(self.top - MARGIN - HEADING_SPACE));
     }
 
     fn paragraph(&mut self, style: Style, x: f32, text: &str) {
@@ -405,6 +438,22 @@ mod tests {
             tops,
             ["Governor", "Governor (continued)", "Annex", "Candidate"]
         );
+    }
+
+    #[test]
+    fn pages_keep_short_table_together_with_its_notes() {
+        let table = Block::TableWithBold {
+            columns: vec![Column::Text("District".to_owned(), 1)],
+            rows: vec![(false, vec!["Ash".to_owned()]); 12],
+        };
+        let part = [table, Block::SmallPrint("Notes".to_owned())];
+        let blocks: Vec<Block> = part.iter().cycle().take(24).cloned().collect();
+        let pages = texts(&blocks);
+        assert!(pages.len() > 1);
+        let whole_part = format!("District{}Notes", "Ash".repeat(12));
+        for page in pages {
+            assert_eq!(page.concat().replace(&whole_part, ""), "");
+        }
     }
 
     #[test]
