@@ -160,14 +160,16 @@ impl Column<'_> {
 pub(crate) struct ExpectedValues<'a> {
     format: Format,
     publication: &'a Publication,
-    /// The values of each place, by the numbers of their columns. Columns and texts are stored apart from them, which
-    /// saves half of the memory, and an allocation for each value.
-    values: HashMap<PlaceId<'a>, BTreeMap<usize, ExpectedValue>>,
-    column_numbers: BTreeMap<Column<'a>, usize>,
+    /// The values of each column, ascending by the numbers of their places. A file lists the places in that order, by
+    /// rows or by columns, so its check reads the memory in order.
+    values: BTreeMap<Column<'a>, Vec<ExpectedValue>>,
+    place_numbers: HashMap<PlaceId<'a>, usize>,
+    /// The texts of all values, which saves an allocation for each.
     texts: String,
 }
 
 struct ExpectedValue {
+    place_number: usize,
     /// Its position in [`ExpectedValues::texts`].
     text: Range<usize>,
     is_matched: Cell<bool>,
@@ -179,8 +181,8 @@ impl<'a> ExpectedValues<'a> {
         let mut expected = Self {
             format,
             publication,
-            values: HashMap::with_capacity(publication.units.len()),
-            column_numbers: BTreeMap::new(),
+            values: BTreeMap::new(),
+            place_numbers: HashMap::with_capacity(publication.units.len()),
             texts: String::new(),
         };
         expected.add_header(publication);
@@ -215,6 +217,9 @@ impl<'a> ExpectedValues<'a> {
                 seats,
             );
         }
+        for values in expected.values.values_mut() {
+            values.sort_by_key(|it| it.place_number);
+        }
         expected
     }
 
@@ -223,14 +228,12 @@ impl<'a> ExpectedValues<'a> {
             let start = self.texts.len();
             // Writing to a string cannot fail.
             let _ = write!(self.texts, "{text}");
-            let expected = ExpectedValue {
+            let next_number = self.place_numbers.len();
+            self.values.entry(column).or_default().push(ExpectedValue {
+                place_number: *self.place_numbers.entry(place).or_insert(next_number),
                 text: start..self.texts.len(),
                 is_matched: Cell::new(false),
-            };
-            let next_number = self.column_numbers.len();
-            let number = *self.column_numbers.entry(column).or_insert(next_number);
-            let values = self.values.entry(place).or_default();
-            values.insert(number, expected);
+            });
         }
     }
 
@@ -444,8 +447,12 @@ impl<'a> ExpectedValues<'a> {
         column: Column<'_>,
         written: &str,
     ) -> Result<bool, ExportFault> {
-        let number = self.column_numbers.get(&column);
-        let Some(expected) = number.and_then(|it| self.values.get(&place)?.get(it)) else {
+        let expected = self.values.get(&column).and_then(|values| {
+            let number = self.place_numbers.get(&place)?;
+            let index = values.binary_search_by_key(number, |it| it.place_number);
+            values.get(index.ok()?)
+        });
+        let Some(expected) = expected else {
             let written = written.to_owned();
             return Err(column.fault(self.format, place, Difference::Unexpected { written }));
         };
@@ -461,20 +468,17 @@ impl<'a> ExpectedValues<'a> {
 
     /// Returns an error for the first expected value that is not in the file.
     pub(crate) fn check_complete(&self) -> Result<(), ExportFault> {
-        let is_missing = |value: &ExpectedValue| !value.is_matched.get();
-        let places = self.values.iter();
-        let incomplete_places = places.filter(|(_, values)| values.values().any(is_missing));
-        let Some((&place, values)) = incomplete_places.min_by_key(|(place, _)| **place) else {
+        let missing = self.values.iter().filter_map(|(column, values)| {
+            Some((column, values.iter().find(|it| !it.is_matched.get())?))
+        });
+        let Some((column, expected)) = missing.min_by_key(|(_, it)| it.place_number) else {
             return Ok(());
         };
-        for (&column, number) in &self.column_numbers {
-            if let Some(expected) = values.get(number).filter(|it| is_missing(it)) {
-                let expected_text = self.text_of(expected).to_owned();
-                let what = Difference::Missing { expected_text };
-                return Err(column.fault(self.format, place, what));
-            }
-        }
-        Ok(())
+        let mut places = self.place_numbers.iter();
+        let place = places.find(|(_, number)| **number == expected.place_number);
+        let place = place.map_or(PlaceId::DOCUMENT, |(place, _)| *place);
+        let expected_text = self.text_of(expected).to_owned();
+        Err(column.fault(self.format, place, Difference::Missing { expected_text }))
     }
 
     fn text_of(&self, value: &ExpectedValue) -> &str {

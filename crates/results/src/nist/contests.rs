@@ -106,7 +106,6 @@ impl<'a> Contest<'a> {
         let award = self.rules.award();
         let (reported, total) = self.unit_counts();
         let has_candidates = !self.rules.is_question();
-        let groups = self.rules.groups().iter();
         let method = self.rules.method();
         let district = self.own_district();
         let threshold = self.rules.method_in_words().pop();
@@ -135,11 +134,35 @@ impl<'a> Contest<'a> {
             primary_party_ids: has_candidates.then_some([PARTY_ID]),
             sub_units_reported: reported,
             total_sub_units: total,
-            contest_selection: groups.map(|group| self.selection(areas, group)).collect(),
+            contest_selection: self.selections(areas),
         }
     }
 
-    fn selection(&self, areas: &[Area<'_>], group: &'a Group) -> OutputSelection<'a> {
+    fn selections(&self, areas: &[Area<'_>]) -> Vec<OutputSelection<'a>> {
+        let rules = &self.publication.rules;
+        let groups = self.rules.groups().iter();
+        let ids: Vec<GroupId> = groups.clone().map(|it| self.row_id(it)).collect();
+        let mut selections: Vec<_> = groups.map(|it| self.area_selection(areas, it)).collect();
+        // Unit by unit, because the sheets of a large election do not fit into the processor's cache.
+        for row in &self.units {
+            let Some(figures) = row.report.figures() else {
+                continue;
+            };
+            let place = Level::Unit.with_id(row.unit.as_str());
+            for (selection, group) in selections.iter_mut().zip(&ids) {
+                let result_sum = rules.form().result_sum();
+                let result = figures.worksheet.sum_of_group(result_sum, group);
+                let result = rules.award().is_none().then(|| result.to_string());
+                let cells = unit_group_cells(rules, figures, group);
+                let counts = vote_counts(place, cells, result);
+                selection.vote_counts.extend(counts);
+            }
+        }
+        selections
+    }
+
+    /// A selection with the sums of the areas, and without the units.
+    fn area_selection(&self, areas: &[Area<'_>], group: &'a Group) -> OutputSelection<'a> {
         let id = self.row_id(group);
         let is_answer = self.rules.is_question();
         OutputSelection {
@@ -152,11 +175,11 @@ impl<'a> Contest<'a> {
             candidate_ids: (!is_answer).then(|| [format!("cand-{id}")]),
             selection: is_answer.then(|| text(&group.name)),
             is_write_in: !is_answer && group.id.is_write_ins(),
-            vote_counts: self.votes(areas, &id),
+            vote_counts: self.area_votes(areas, &id),
         }
     }
 
-    fn votes(&self, areas: &[Area<'_>], group: &GroupId) -> Vec<OutputVoteCounts> {
+    fn area_votes(&self, areas: &[Area<'_>], group: &GroupId) -> Vec<OutputVoteCounts> {
         let mut counts = Vec::new();
         let rules = &self.publication.rules;
         let is_vote_count = rules.award().is_none();
@@ -168,16 +191,6 @@ impl<'a> Contest<'a> {
             if let Some(row) = rows.iter().find(|row| row.group.as_ref() == Some(group)) {
                 let result = is_vote_count.then(|| row.sde.decimal(0));
                 let cells = area_cells(rules, Basis::Reported, row);
-                counts.extend(vote_counts(place, cells, result));
-            }
-        }
-        for row in &self.units {
-            if let Some(figures) = row.report.figures() {
-                let place = Level::Unit.with_id(row.unit.as_str());
-                let sheet = &figures.worksheet;
-                let result = sheet.sum_of_group(rules.form().result_sum(), group);
-                let result = is_vote_count.then(|| result.to_string());
-                let cells = unit_group_cells(rules, figures, group);
                 counts.extend(vote_counts(place, cells, result));
             }
         }

@@ -30,7 +30,9 @@ pub(super) struct Reference<'a> {
     pub(super) target: Cow<'a, str>,
 }
 
-const CLASS_PREFIX: &str = "ElectionResults.";
+fn short_class(class: &str) -> &str {
+    class.strip_prefix("ElectionResults.").unwrap_or(class)
+}
 
 /// No count has more fields, and counts are most of a file.
 const USUAL_FIELDS: usize = 8;
@@ -169,8 +171,8 @@ impl<'a> DocumentIndex<'a> {
             })
         };
         let class = match text("@type").unwrap_or_default() {
-            Cow::Borrowed(class) => Cow::Borrowed(class.trim_start_matches(CLASS_PREFIX)),
-            Cow::Owned(class) => Cow::Owned(class.trim_start_matches(CLASS_PREFIX).to_owned()),
+            Cow::Borrowed(class) => Cow::Borrowed(short_class(class)),
+            Cow::Owned(class) => Cow::Owned(short_class(&class).to_owned()),
         };
         for (field, other) in OTHER_FIELDS {
             let explanation = text(other);

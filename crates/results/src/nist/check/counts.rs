@@ -170,11 +170,7 @@ fn check_sums(
     cells: &Cells<'_>,
     problems: &mut Vec<Problem>,
 ) {
-    for parent in tree.units() {
-        let all_children: Vec<&str> = tree.children(parent).collect();
-        if all_children.is_empty() {
-            continue;
-        }
+    for (parent, all_children) in &tree.parents {
         let is_optional = tree.exists_only_as_district(&parent.id) && district != Some(&parent.id);
         for (count_type, cells) in cells {
             if is_optional && !cells.has(&parent.id) {

@@ -10,6 +10,8 @@ pub(super) struct UnitTree<'a> {
     units: HashMap<&'a str, (usize, &'a GpUnit)>,
     /// The same units, ascending by id.
     sorted_units: Vec<&'a GpUnit>,
+    /// The units that have parts, ascending by id, each with their ids.
+    pub(super) parents: Vec<(&'a GpUnit, Vec<&'a str>)>,
     /// The districts of contests that are neither the scope of an election nor a part of another unit.
     districts: BTreeSet<&'a str>,
 }
@@ -32,11 +34,17 @@ impl<'a> UnitTree<'a> {
         sorted_units.sort_unstable_by(|one, next| one.id.cmp(&next.id));
         let positions = sorted_units.iter().copied().enumerate();
         let units = positions.map(|(position, unit)| (unit.id.as_str(), (position, unit)));
-        Self {
+        let mut tree = Self {
             units: units.collect(),
             sorted_units,
+            parents: Vec::new(),
             districts,
-        }
+        };
+        let families = tree
+            .units()
+            .map(|it| (it, Vec::from_iter(tree.children(it))));
+        tree.parents = families.filter(|(_, it)| !it.is_empty()).collect();
+        tree
     }
 
     /// Whether a unit exists only as the district of a contest. It then needs no counts of other contests.
@@ -49,7 +57,7 @@ impl<'a> UnitTree<'a> {
         self.sorted_units.iter().copied()
     }
 
-    pub(super) fn children<'u>(&self, unit: &'u GpUnit) -> impl Iterator<Item = &'u str> {
+    fn children<'u>(&self, unit: &'u GpUnit) -> impl Iterator<Item = &'u str> {
         let children = unit.composing_gp_unit_ids.iter().map(String::as_str);
         children.filter(|id| self.units.contains_key(*id))
     }
