@@ -1,6 +1,7 @@
 //! The state as the public API shows it. The ledger's values are converted to messages, each from one consistent view,
 //! and all callers share the newest result.
 
+pub(crate) mod compressed;
 pub(crate) mod contest;
 mod early_reports;
 pub(crate) mod effect;
@@ -17,12 +18,6 @@ pub(crate) mod timeline;
 pub(crate) mod trace;
 pub(crate) mod unit;
 
-use std::io::{self, Write as _};
-
-use bytes::Bytes;
-use flate2::Compression;
-use flate2::write::GzEncoder;
-
 #[derive(Debug, Clone, Copy, PartialEq, Eq, PartialOrd, Ord)]
 pub(crate) enum Detail {
     /// Only the sums of the whole election.
@@ -31,27 +26,6 @@ pub(crate) enum Detail {
     Areas,
     /// Also every unit that has reported.
     Units,
-}
-
-/// Bytes for many callers, plain and compressed. They are compressed and hashed only once.
-#[derive(Debug, Clone)]
-pub(crate) struct CompressedBytes {
-    pub(crate) uncompressed: Bytes,
-    pub(crate) gzip: Bytes,
-    /// Changes with the content.
-    pub(crate) tag: tlog::Hash,
-}
-
-impl CompressedBytes {
-    pub(crate) fn new(uncompressed: Vec<u8>) -> io::Result<Self> {
-        let mut encoder = GzEncoder::new(Vec::new(), Compression::fast());
-        encoder.write_all(&uncompressed)?;
-        Ok(Self {
-            gzip: encoder.finish()?.into(),
-            tag: tlog::sha256(&uncompressed),
-            uncompressed: uncompressed.into(),
-        })
-    }
 }
 
 /// The number of snapshots of the results that one cache keeps: two for each of the most contests.

@@ -16,7 +16,7 @@ use replica::rocks::TablesSnapshot;
 use results::{Download, DownloadFault, Issuer, Moment, Publication, PublicationInfo, Visibility};
 use tlog::LeafIndex;
 
-use crate::figures::CompressedBytes;
+use crate::figures::compressed::CompressedBytes;
 use crate::figures::contest::{self, ContestNames};
 use crate::figures::response_cache::ResponseCache;
 use crate::front::problem::Problem;

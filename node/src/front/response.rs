@@ -2,7 +2,7 @@
 
 use std::cmp::Reverse;
 
-use axum::body::Bytes;
+use axum::body::Body;
 use axum::http::{HeaderMap, HeaderName, HeaderValue, StatusCode, header};
 use axum::response::{IntoResponse, Response};
 use serde::Serialize;
@@ -24,7 +24,7 @@ pub(crate) const SHARED_CACHE: &str = "public, max-age=1, stale-if-error=604800"
 pub(crate) const BYTES: &str = "application/octet-stream";
 
 /// Text that may change.
-pub(crate) fn text(bytes: impl Into<Bytes>) -> Response {
+pub(crate) fn text(bytes: impl Into<Body>) -> Response {
     build(TEXT, NO_CACHE, bytes)
 }
 
@@ -44,7 +44,7 @@ pub(crate) fn json_with_status(status: StatusCode, value: &impl Serialize) -> Re
 pub(crate) fn build(
     content_type: &'static str,
     cache_control: &'static str,
-    bytes: impl Into<Bytes>,
+    bytes: impl Into<Body>,
 ) -> Response {
     let headers = [
         (header::CONTENT_TYPE, content_type),
@@ -55,12 +55,12 @@ pub(crate) fn build(
 
 /// Content with a tag that changes with it, so that a client whose `headers` name the current version is not sent it
 /// again. `body` returns the bytes, and their encoding if they have one.
-pub(crate) fn with_etag(
+pub(crate) fn with_etag<B: Into<Body>>(
     content_type: &'static str,
     cache_control: &'static str,
     tag: tlog::Hash,
     headers: &HeaderMap,
-    body: impl FnOnce() -> (Option<&'static str>, Bytes),
+    body: impl FnOnce() -> (Option<&'static str>, B),
 ) -> Response {
     let tag = HeaderValue::try_from(format!("\"{}\"", tag.to_hex()));
     let tag = tag.unwrap_or_else(|_| HeaderValue::from_static("\"\""));

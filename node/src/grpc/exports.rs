@@ -9,11 +9,10 @@ use tonic::{Request, Response, Status};
 
 use super::results::catch_up_unless_local;
 use super::{Reply, Service};
+use crate::figures::compressed::CompressedBytes;
 use crate::figures::contest::{self, ContestNames};
 use crate::figures::export_cache::{self, ExportSet};
 use crate::grpc::status;
-
-const CHUNK_BYTES: usize = 256 * 1024;
 
 #[tonic::async_trait]
 impl Exports for Service {
@@ -32,13 +31,13 @@ impl Exports for Service {
         } else {
             vec![export_cache::export_set_for(core, format, contest).await?]
         };
-        let mut messages = Vec::new();
+        let mut files = Vec::new();
         for export_set in exports {
             let file = export_cache::file(core, &export_set, format).await?;
-            let file = file.uncompressed;
             let head = export_head(&export_set, format, &file, request.local);
-            messages.extend(chunks(head, file).map(Ok));
+            files.push((head, file));
         }
+        let messages = files.into_iter().flat_map(|(head, it)| messages(head, &it));
         Ok(Response::new(Box::pin(futures::stream::iter(messages))))
     }
 
@@ -51,14 +50,19 @@ impl Exports for Service {
     }
 }
 
-fn export_head(export_set: &ExportSet, format: Download, file: &[u8], local: bool) -> ExportHead {
+fn export_head(
+    export_set: &ExportSet,
+    format: Download,
+    file: &CompressedBytes,
+    local: bool,
+) -> ExportHead {
     let log = export_set.publication.log_head;
     let ContestNames { current, others } = export_set.contests.clone();
     ExportHead {
         file_name: format.file_name(&export_set.publication),
         media_type: format.media_type().to_owned(),
-        bytes: u64::try_from(file.len()).unwrap_or(u64::MAX),
-        sha256: tlog::sha256(file).as_bytes().to_vec().into(),
+        bytes: u64::try_from(file.plain_size).unwrap_or(u64::MAX),
+        sha256: file.sha256.as_bytes().to_vec().into(),
         tree_size: log.size.get(),
         root: log.root.as_bytes().to_vec().into(),
         linearizable: !local,
@@ -68,18 +72,21 @@ fn export_head(export_set: &ExportSet, format: Download, file: &[u8], local: boo
     }
 }
 
-/// The messages of one file. They share its bytes.
-fn chunks(head: ExportHead, file: Bytes) -> impl Iterator<Item = ExportChunk> {
+/// The messages of one file.
+fn messages(
+    head: ExportHead,
+    file: &CompressedBytes,
+) -> impl Iterator<Item = Result<ExportChunk, Status>> + use<> {
     let head_chunk = ExportChunk {
         data: Bytes::new(),
         head: Some(head),
     };
-    let data_chunks = (0..file.len()).step_by(CHUNK_BYTES).map(move |from| {
-        let to = from.saturating_add(CHUNK_BYTES).min(file.len());
-        ExportChunk {
-            data: file.slice(from..to),
+    let chunks = file.chunks();
+    let data_chunks = chunks.map(|data| {
+        Ok(ExportChunk {
+            data: data?,
             head: None,
-        }
+        })
     });
-    std::iter::once(head_chunk).chain(data_chunks)
+    std::iter::once(Ok(head_chunk)).chain(data_chunks)
 }

@@ -3,16 +3,16 @@
 use std::io;
 use std::sync::Arc;
 
+use axum::body::Body;
 use axum::http::HeaderMap;
 use axum::response::Response;
-use bytes::Bytes;
 use caucus::ContestId;
 use ledger::{Fault, View};
 use replica::rocks::TablesSnapshot;
 use serde::Serialize;
 
 use crate::Core;
-use crate::figures::CompressedBytes;
+use crate::figures::compressed::CompressedBytes;
 use crate::front::problem::Problem;
 use crate::front::response::{JSON, NO_CACHE, accepts_encoding, with_etag};
 
@@ -44,7 +44,7 @@ impl CompressedJson {
     /// The response to a request with these headers. It has no body if the client already has the current version.
     pub(super) fn respond(&self, headers: &HeaderMap) -> Response {
         let body = || smallest_encoding(&self.0, headers);
-        with_etag(JSON, NO_CACHE, self.0.tag, headers, body)
+        with_etag(JSON, NO_CACHE, self.0.sha256, headers, body)
     }
 }
 
@@ -52,12 +52,12 @@ impl CompressedJson {
 pub(super) fn smallest_encoding(
     bytes: &CompressedBytes,
     headers: &HeaderMap,
-) -> (Option<&'static str>, Bytes) {
+) -> (Option<&'static str>, Body) {
     if accepts_encoding(headers, "gzip") {
-        (Some("gzip"), bytes.gzip.clone())
-    } else {
-        (None, bytes.uncompressed.clone())
+        return (Some("gzip"), bytes.gzip.clone().into());
     }
+    let stream = || Body::from_stream(futures::stream::iter(bytes.chunks()));
+    (None, bytes.plain.clone().map_or_else(stream, Body::from))
 }
 
 #[cfg(test)]
@@ -74,7 +74,7 @@ mod tests {
             headers.insert(name, value.parse().unwrap());
             json.respond(&headers)
         };
-        let tag = format!("\"{}\"", json.0.tag.to_hex());
+        let tag = format!("\"{}\"", json.0.sha256.to_hex());
         assert_eq!(respond_to(header::IF_NONE_MATCH, &tag).status(), 304);
         assert_eq!(respond_to(header::IF_NONE_MATCH, "\"other\"").status(), 200);
         for (accepted, encoding) in [

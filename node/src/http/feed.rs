@@ -58,6 +58,6 @@ pub(super) async fn file(
         (TREE_SIZE, size),
     ];
     let body = || smallest_encoding(&file, &headers);
-    let file = with_etag(format.media_type(), NO_CACHE, file.tag, &headers, body);
+    let file = with_etag(format.media_type(), NO_CACHE, file.sha256, &headers, body);
     Ok((file_headers, cache_headers, file).into_response())
 }
