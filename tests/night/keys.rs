@@ -41,8 +41,11 @@ fn text(path: &Path) -> String {
 /// Writes the unit's sheet with `people` more attendees, so that it differs from the original.
 fn write_larger_sheet(stage: &Stage, n: usize, path: &str, people: u64) {
     let (unit, worksheet) = stage.unit(n).unwrap();
-    let sheet =
-        serde_json::to_string(&Sheet::of(&unit, &with_more_attendees(worksheet, people))).unwrap();
+    let sheet = serde_json::to_string(&Sheet::of_raw(&testkit::raw_sheet(
+        &unit,
+        &with_more_attendees(worksheet, people),
+    )))
+    .unwrap();
     std::fs::write(path, sheet).unwrap();
 }
 

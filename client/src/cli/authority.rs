@@ -1,7 +1,7 @@
 //! `tally election`: creates elections, for development or with an offline authority, and fetches and shows their
 //! bundles.
 
-mod amend;
+pub(super) mod amend;
 mod drafts;
 pub(crate) mod embargo;
 mod guide;

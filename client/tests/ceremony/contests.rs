@@ -149,7 +149,8 @@ fn amend_and_roster_name_contests_and_sheets() {
             "alder-west alder-south",
             Ok("alder-west alder-south"),
         ),
-        ("roster withdraw", "oak", Err("`mayor.oak`")),
+        ("roster withdraw", "ash", Err("`mayor.ash`")),
+        ("roster withdraw", "oak", Ok("withdraw mayor.oak")),
         ("roster withdraw", "mayor.oak", Ok("withdraw mayor.oak")),
     ];
     for (number, (command, options, expected)) in cases.into_iter().enumerate() {

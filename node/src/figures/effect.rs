@@ -17,7 +17,7 @@ use proto::v1::{
     ActEffect, ActToSign, EarlyReport, Exception, GetEffectRequest, NightState, UnitEffect,
 };
 use receipt::Leaf;
-use receipt::leaf::{Decision, Enrol, Gate, Role, Scope, TotalsRef, YesNo};
+use receipt::leaf::{Decision, Enrol, Gate, KeyReference, Role, Scope, TotalsRef, YesNo};
 use results::{ElectionResult, Summary, Visibility};
 use tlog::{LeafIndex, SignatureLine, SignedNote, UnixSeconds, sha256};
 
@@ -28,12 +28,17 @@ use warnings::WarningList;
 
 const MAX_UNITS: usize = 20;
 
+/// Each signer costs a read, and any caller can name them.
+const MAX_SIGNERS: usize = 16;
+
 #[derive(derive_more::Debug, Clone, Default)]
 pub(crate) struct EffectQuery {
     /// `None` asks for the state.
     pub(crate) leaf: Option<Leaf>,
     with_exceptions: bool,
     is_unsigned: bool,
+    /// The keys that have signed it or will sign it, as far as the caller names them.
+    signers: Vec<KeyReference>,
     /// Whether headquarters' cards would sign it.
     pub(crate) is_for_cards: bool,
     /// The session of the desk that asks.
@@ -48,10 +53,12 @@ impl EffectQuery {
         let text = &request.text;
         let leaf = (!text.is_empty()).then(|| Leaf::parse_text(text));
         let leaf = leaf.transpose();
+        let signers = request.signers.iter().take(MAX_SIGNERS);
         Ok(Self {
             leaf: leaf.map_err(|error| format!("this is not the text of an act: {error}"))?,
             with_exceptions: request.with_named,
             is_unsigned: request.is_new,
+            signers: signers.filter_map(|it| KeyReference::parse(it)).collect(),
             is_for_cards: false,
             session: None,
             read_request: SignedNote::parse(request.read_request.as_bytes()).ok(),
@@ -98,14 +105,14 @@ pub(crate) async fn read(
         if matches!(query.leaf, None | Some(Leaf::Publish(_) | Leaf::Close(_))) {
             node.early_reports = early_reports::find(core, &View::new(tables))?;
         }
-        compute(tables, query, &node)
+        compute(tables, &query, &node)
     });
     lookup.await
 }
 
 fn compute<T: Tables>(
     tables: &T,
-    query: EffectQuery,
+    query: &EffectQuery,
     node: &NodeFacts<'_>,
 ) -> Result<ActEffect, Fault> {
     let view = View::new(tables);
@@ -117,7 +124,6 @@ fn compute<T: Tables>(
         early: node.early_reports.clone(),
         ..ActEffect::default()
     };
-    let is_for_cards = query.is_for_cards;
     let names_listed_person = query.names_listed_person(tables, node.now)?;
     let Some((leaf, extra_scopes)) = plan_acts(&view, query, &mut effect)? else {
         return Ok(effect);
@@ -155,8 +161,8 @@ fn compute<T: Tables>(
         warnings: Vec::new(),
     };
     let mut warnings = warnings.finish()?;
-    if is_for_cards && !effect.recorded {
-        warnings.splice(..0, warnings::key_holder_warning(&view, &leaf)?);
+    if !effect.recorded {
+        warnings.splice(..0, warnings::signer_warning(&view, &leaf, query)?);
     }
     effect.warnings = warnings;
     Ok(effect)
@@ -165,10 +171,10 @@ fn compute<T: Tables>(
 /// Lists the acts to sign. Returns the first as it will be signed, and the scopes of the others.
 fn plan_acts<T: Tables>(
     view: &View<'_, T>,
-    query: EffectQuery,
+    query: &EffectQuery,
     effect: &mut ActEffect,
 ) -> Result<Option<(Leaf, Vec<Scope>)>, Fault> {
-    let Some(mut leaf) = query.leaf.filter(|_| effect.tree_size > 0) else {
+    let Some(mut leaf) = query.leaf.clone().filter(|_| effect.tree_size > 0) else {
         return Ok(None);
     };
     let mut extra_scopes = Vec::new();

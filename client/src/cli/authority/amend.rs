@@ -208,7 +208,7 @@ fn contest_ids(rules: &ElectionRules) -> String {
 }
 
 /// Finds a candidate by id or name, each with or without the contest in front.
-fn find_candidate(
+pub(crate) fn find_candidate(
     rules: &ElectionRules,
     contest: Option<ContestId>,
     input: &str,

@@ -1,18 +1,19 @@
 //! `tally roster`: changes the roster on the night.
 
 use caucus::{
-    County, CountyId, Delegates, DistrictId, GroupId, MAX_DELEGATES, PoolId, Roster, SheetId, Unit,
-    UnitId, UnitKind,
+    County, CountyId, Delegates, DistrictId, MAX_DELEGATES, PoolId, Roster, SheetId, Unit, UnitId,
+    UnitKind,
 };
 use clap::{Args, Subcommand};
 use receipt::Leaf;
 use receipt::leaf::{RosterChange, RosterEdit};
 
 use super::key::added_unit::AddedUnitCards;
+use crate::cli::authority::amend::find_candidate;
 use crate::cli::block_on;
 use crate::cli::shared::contests::describe_sheets;
 use crate::cli::shared::{
-    ActArgs, ActCommand, CliError, CliResult, Output, ReasonFlag, SigningSession, names,
+    ActArgs, ActCommand, CliError, CliResult, Joined, Output, ReasonFlag, SigningSession, names,
 };
 
 /// Add, close or merge precincts, or withdraw a candidate; two registrars sign.
@@ -112,16 +113,16 @@ pub(crate) struct Merge {
     why: ReasonFlag,
 }
 
-/// Withdraw a candidate. Sheets still list her, and reports that count people for her are flagged.
+/// Withdraw a candidate. Sheets still list her, and her votes are still recorded and shown.
 #[derive(Debug, Args)]
 #[command(after_help = "\
 Example:
   tally roster withdraw yang --reason 'announced at 18:20' \\
       --key registrar-1.key --key registrar-2.key")]
 pub(crate) struct Withdraw {
-    /// The candidate's id; with several contests CONTEST.CANDIDATE, such as `governor.ash`.
+    /// The candidate's name or id. An id may name its contest, such as `governor.ash`.
     #[arg(value_name = "CANDIDATE")]
-    group: GroupId,
+    candidate: String,
     #[command(flatten)]
     why: ReasonFlag,
 }
@@ -289,9 +290,12 @@ impl ActArgs for Merge {
 
 impl ActArgs for Withdraw {
     async fn leaf(self, session: &SigningSession) -> CliResult<Leaf> {
-        session.check_group(&self.group)?;
-        let withdrawal = RosterEdit::Withdraw(self.group);
-        Ok(roster_leaf(session, self.why, withdrawal))
+        let rules = session.rules();
+        let group = find_candidate(rules, None, &self.candidate).map_err(|failure| {
+            let ids = rules.groups().iter().map(|it| format!("`{}`", it.id));
+            failure.advise(format!("choose one of {}", ids.joined(", ")))
+        })?;
+        Ok(roster_leaf(session, self.why, RosterEdit::Withdraw(group)))
     }
 }
 

@@ -161,7 +161,9 @@ async fn add_signature(session: &mut SigningSession, acts: &Acts) -> CliResult {
         with_named: !acts.for_narrower_scopes.is_empty(),
         ..GetEffectRequest::default()
     };
-    let effect = session.preview_effect(leaf, request).await?;
+    let effect = session
+        .preview_effect(leaf, &acts.first.signatures, request)
+        .await?;
     session
         .confirm_and_send(question, acts, effect.as_ref())
         .await

@@ -85,10 +85,10 @@ impl<A: ActArgs> ActCommand<A> {
             };
             let overrides_narrower = scopes == NarrowerScopes::Override;
             let mut answer = session
-                .preview_effect(&leaf, request(overrides_narrower))
+                .preview_effect(&leaf, &[], request(overrides_narrower))
                 .await?;
             if scopes == NarrowerScopes::Ask && ask_to_override(&session, answer.as_ref())? {
-                answer = session.preview_effect(&leaf, request(true)).await?;
+                answer = session.preview_effect(&leaf, &[], request(true)).await?;
             }
             let mut acts = pending_acts(&session, leaf, answer.as_ref());
             acts.allows_early_publish = may_be_early;

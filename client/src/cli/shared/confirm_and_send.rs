@@ -6,7 +6,7 @@ use futures::stream::{self, StreamExt as _};
 use proto::v1::{ActEffect, GetEffectRequest, Warning};
 use proto::warning::Code;
 use receipt::Leaf;
-use receipt::leaf::Scope;
+use receipt::leaf::{KeyReference, Scope};
 use tlog::{SignatureLine, SignedNote, UnixSeconds};
 
 use super::describe::{self, row};
@@ -65,10 +65,18 @@ impl SigningSession {
     pub(crate) async fn preview_effect(
         &mut self,
         leaf: &Leaf,
+        signatures: &[SignatureLine],
         request: GetEffectRequest,
     ) -> CliResult<Option<ActEffect>> {
         let text = leaf.text();
-        let request = GetEffectRequest { text, ..request };
+        let own_keys = self.keys.iter().map(|it| KeyReference::from(it.verifier()));
+        let keys = signatures.iter().map(KeyReference::of_line).chain(own_keys);
+        let signers = keys.map(|it| format!("{} {}", it.name, it.id)).collect();
+        let request = GetEffectRequest {
+            text,
+            signers,
+            ..request
+        };
         let Some(connections) = self.reachable_connections() else {
             return Ok(None);
         };

@@ -463,9 +463,11 @@ impl Describer<'_> {
             }
             RosterEdit::Withdraw(group) => {
                 let name = self::group(self.rules(), group);
-                format!(
-                    "{name} ({group}) has withdrawn; reports that count people for it are flagged"
-                )
+                let consequence = self.wording.screen_or_json(
+                    "votes for this candidate are still recorded and shown",
+                    "reports that count people for it are flagged",
+                );
+                format!("{name} ({group}) has withdrawn; {consequence}")
             }
         }
     }

@@ -137,7 +137,7 @@ impl KeyReference {
         Self { name, id }
     }
 
-    pub(super) fn parse(text: &str) -> Option<Self> {
+    pub fn parse(text: &str) -> Option<Self> {
         let [name, id] = lines::split_fields(text)?;
         Some(Self {
             name: KeyName::parse(name).ok()?,

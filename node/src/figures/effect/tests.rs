@@ -4,7 +4,7 @@ mod random_nights;
 
 use caucus::{Cell, ColumnId, CountyId, GroupId, UnitKind, Worksheet};
 use ledger::{Command, Memory, Outcome, UnixMillis};
-use receipt::leaf::{Close, Figures, Gate, NewCount, Review, StatedReason, Void};
+use receipt::leaf::{Close, Earlier, Figures, Gate, NewCount, Review, Revoke, StatedReason, Void};
 use testkit::{Fixture, Person};
 
 use super::*;
@@ -66,6 +66,14 @@ impl PreviewedNight {
         })
     }
 
+    fn node_facts(&self) -> NodeFacts<'static> {
+        NodeFacts {
+            now: self.fixture.header("now").time,
+            early_reports: Vec::new(),
+            recorded_at: &|_| None,
+        }
+    }
+
     fn effect(&self, leaf: &Leaf) -> ActEffect {
         self.effect_with(leaf, false, false)
     }
@@ -75,15 +83,9 @@ impl PreviewedNight {
             leaf: Some(leaf.clone()),
             with_exceptions,
             is_unsigned,
-            is_for_cards: false,
             ..EffectQuery::default()
         };
-        let node = NodeFacts {
-            now: self.fixture.header("now").time,
-            early_reports: Vec::new(),
-            recorded_at: &|_| None,
-        };
-        compute(&self.state, query, &node).unwrap()
+        compute(&self.state, &query, &self.node_facts()).unwrap()
     }
 
     /// An act as a client signs it: it names the leaf that the node asks for.
@@ -651,18 +653,14 @@ fn compute_reads_no_precinct_for_a_second_enrolment() {
         cache: std::cell::RefCell::default(),
         unit_rows: std::cell::Cell::new(0),
     };
-    let node = NodeFacts {
-        now: night.fixture.header("now").time,
-        early_reports: Vec::new(),
-        recorded_at: &|_| None,
-    };
+    let node = night.node_facts();
     let [(_, first_rows), (effect, second_rows)] = [&first, &second].map(|leaf| {
         let query = EffectQuery {
             leaf: Some(leaf.clone()),
             ..EffectQuery::default()
         };
         (
-            compute(&tables, query, &node).unwrap(),
+            compute(&tables, &query, &node).unwrap(),
             tables.unit_rows.take(),
         )
     });
@@ -670,4 +668,32 @@ fn compute_reads_no_precinct_for_a_second_enrolment() {
     assert_eq!(second_rows, 0);
     assert_ne!(effect.before, effect.after);
     assert_eq!(night.sign_and_apply(&second, Role::Registrar), effect);
+}
+
+#[test]
+fn effect_warns_of_signer_whose_key_is_revoked() {
+    let mut night = PreviewedNight::all_reported();
+    let publisher = Person::Staff(Role::Publisher, 1);
+    let key = KeyReference::from(night.fixture.key(&publisher).verifier());
+    let request = GetEffectRequest {
+        text: night.close_leaf(None).text(),
+        signers: vec![format!("{} {}", key.name, key.id)],
+        ..GetEffectRequest::default()
+    };
+    let query = EffectQuery::parse(&request).unwrap();
+    let node = night.node_facts();
+    let is_refused = |state: &Memory| {
+        let effect = compute(state, &query, &node).unwrap();
+        codes(&effect).contains(&"refused")
+    };
+    assert!(!is_refused(&night.state));
+    let Gate { header, reason, .. } = night.gate(Scope::All);
+    let revoke = Leaf::Revoke(Revoke {
+        header,
+        key,
+        earlier: Earlier::Stand,
+        reason,
+    });
+    night.sign_and_apply(&revoke, Role::Registrar);
+    assert!(is_refused(&night.state));
 }

@@ -10,7 +10,9 @@ use receipt::leaf::{Decision, Gate, PartyRuling, Role, RosterEdit, Scope, Totals
 use results::{Moment, OfficialStatus};
 use tlog::LeafIndex;
 
-use super::{NodeFacts, PreviewDetails, certified_totals, release_decision, scope_name};
+use super::{
+    EffectQuery, NodeFacts, PreviewDetails, certified_totals, release_decision, scope_name,
+};
 use crate::figures::{early_reports, trace};
 
 /// Most acts need two signers of one role.
@@ -40,11 +42,22 @@ pub(super) struct WarningList<'w, T> {
     pub(super) warnings: Vec<Warning>,
 }
 
-/// What a desk must know if only key holders can sign this act, or the next one.
-pub(super) fn key_holder_warning(
+/// Whether a signer's key has ended. For a desk: whether only key holders can sign this act, or the next one.
+pub(super) fn signer_warning(
     view: &View<'_, impl Tables>,
     act: &Leaf,
+    query: &EffectQuery,
 ) -> Result<Option<Warning>, Fault> {
+    for key in &query.signers {
+        if view.is_out_of_force(key)? {
+            let name = &key.name;
+            let text = format!("the key `{name}` was revoked or replaced, so another must sign");
+            return Ok(Some(warning(Code::Refused, text)));
+        }
+    }
+    if !query.is_for_cards {
+        return Ok(None);
+    }
     if view.needs_key_files(act)? {
         let text = "only key holders certify, and only they decide afterwards";
         return Ok(Some(warning(Code::KeyFilesOnly, text)));
