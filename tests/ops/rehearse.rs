@@ -231,6 +231,9 @@ fn recovery_of_the_manual_starts_new_nodes_at_the_addresses_on_the_cards() {
     for sentence in ["The system: NOT FINISHED", "are valid and in the log"] {
         assert!(score.contains(sentence), "{score}");
     }
+    laptop.run(0, "sed -i '/^— .*\\/n[0-9] /d' drill/outbox/*.receipt");
+    let score = laptop.run(10, ". rehearsal/tally.env; tally drill score");
+    assert!(score.contains("second entries: 0 of "), "{score}");
 }
 
 #[tokio::test]
@@ -304,11 +307,14 @@ fn rehearse_with_a_long_list_opens_the_pages_before_it_draws() {
          tally rehearse list.csv --title Poll --night vote --candidate Ash --candidate Elm --yes --base-port {port} > log 2>&1 &
          trap 'kill $!; wait; cat log' EXIT
          timeout 120 sh -c 'until grep -qs \"ready to print\" log; do sleep 0.2; done'
-         test $(ls rehearsal/print | wc -l) = 6"
+         test $(ls rehearsal/print | wc -l) = 6
+         kill -KILL $(cat rehearsal/nodes/n[12]/pid)
+         timeout 60 sh -c 'until grep -qs \"no report is recorded\" log; do sleep 0.2; done'"
     );
     let output = laptop.run(0, &script);
     let (_, after_welcome) = output.split_once("Ctrl-C stops").unwrap();
     assert!(after_welcome.contains("drawing the cards"), "{output}");
+    assert!(after_welcome.contains("n1 and n2 have stopped"), "{output}");
 }
 
 #[tokio::test]

@@ -5,7 +5,7 @@ use std::net::TcpListener;
 use caucus::{ElectionRules, Roster, Worksheet};
 use drill::sheets::{complete_sheet, first_error, generate};
 use drill::{Channel, Mistake, Plan};
-use import::comparison::{ClaimedFigures, Headings, Layout, LayoutChoices};
+use import::comparison::{ClaimedFigures, Headings, Layout};
 use import::election::{BallotOptions, NightTemplate as Template, WinningRule};
 use testkit::{Night, NightKind, NightSize, shared_data};
 
@@ -136,6 +136,20 @@ fn plan_of_a_count_has_swaps_that_change_the_leader() {
 }
 
 #[test]
+fn generate_gives_other_fewer_votes_than_each_candidate() {
+    let rules = rules_with_form("column votes Votes\nresult votes\ngroup other Other");
+    let roster = roster(NightKind::Count, 30);
+    for seed in 0..10 {
+        let sheets = generated_sheets(seed, &rules, &roster);
+        let [other, park, ruiz] = [0, 1, 2].map(|row| {
+            let votes = sheets.iter().map(|(_, sheet)| sheet.cells()[row].1);
+            votes.sum::<u64>()
+        });
+        assert!(other * 3 < park.min(ruiz), "seed {seed}");
+    }
+}
+
+#[test]
 fn generate_satisfies_chained_checks_and_names_an_impossible_one() {
     let roster = roster(NightKind::Count, 30);
     let rules = rules_with_form(
@@ -189,16 +203,7 @@ fn plan_of_minnesota_2012_has_its_own_votes() {
     let table = headings
         .read_table(&folder.join("votes-20120207.csv"), None, &[])
         .unwrap();
-    let layout = Layout::of(
-        &table,
-        &headings,
-        &rules,
-        &LayoutChoices {
-            precinct_choices: Vec::new(),
-            sheet_column: None,
-        },
-    )
-    .unwrap();
+    let layout = Layout::of(&table, &headings, &rules, &[], None).unwrap();
     let cells_by_unit = ClaimedFigures::read(&layout, &roster).0.units;
     let sheets: Vec<_> = cells_by_unit
         .iter()

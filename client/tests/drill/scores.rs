@@ -285,7 +285,7 @@ fn score_with_contests_checks_the_totals_and_the_leader_of_each() {
 }
 
 #[test]
-fn outages_tell_the_leader_from_a_follower_and_leave_out_the_moment_of_stopping() {
+fn outages_tell_the_leader_from_a_follower_and_list_short_ones_apart() {
     let nodes = |leader: &str, down: &str| Event::Nodes {
         leader: Some(leader.to_owned()),
         unreachable: down.split_whitespace().map(str::to_owned).collect(),
@@ -305,7 +305,9 @@ fn outages_tell_the_leader_from_a_follower_and_leave_out_the_moment_of_stopping(
             .map(|(at, event)| entry(at * 10_000, event))
             .collect(),
     );
-    let outages = journal.outages();
+    let (outages, short_outages) = journal.outages();
+    let short_outages: Vec<_> = short_outages.iter().map(|it| it.from_ms).collect();
+    assert_eq!(short_outages, [60_000]);
     let summaries: Vec<_> = outages
         .iter()
         .map(|it| {

@@ -5,7 +5,9 @@ use std::time::Duration;
 
 use serde::{Deserialize, Serialize};
 
-/// On a laptop, Ctrl-C stops the nodes a moment before the drill. That is no outage.
+use crate::plan::Plan;
+
+/// On a laptop, Ctrl-C stops the nodes a moment before the drill. That looks like an outage, but tests nothing.
 const MIN_OUTAGE_MS: u64 = 5_000;
 
 /// The entries of all runs of one plan, in order.
@@ -86,13 +88,24 @@ impl Journal {
         steps.collect()
     }
 
+    /// How many steps of the plan are still to be played.
+    pub fn steps_to_come(&self, plan: &Plan) -> usize {
+        let left_out = self.left_out_units();
+        let ended_steps = self.ended_steps();
+        let steps = plan.steps().into_iter();
+        let steps = steps.filter(|it| !left_out.contains(it.unit.as_str()));
+        steps
+            .filter(|it| !ended_steps.contains_key(&it.number))
+            .count()
+    }
+
     pub fn receipt_count(&self) -> usize {
         let steps = self.ended_steps().into_values();
         steps.filter(|(_, step)| step.leaf.is_some()).count()
     }
 
-    /// The outages, in the order in which they began.
-    pub fn outages(&self) -> Vec<Outage> {
+    /// The outages that count, and those that were short and had no receipt. Both are in the order in which they began.
+    pub fn outages(&self) -> (Vec<Outage>, Vec<Outage>) {
         let mut outages = Vec::<Outage>::new();
         let mut last_leader = None;
         for entry in &self.0 {
@@ -122,9 +135,8 @@ impl Journal {
             }
         }
         let end = self.0.last().map_or(0, |entry| entry.at_ms);
-        outages.retain(|it| {
+        outages.into_iter().partition(|it| {
             it.receipts > 0 || it.to_ms.unwrap_or(end).saturating_sub(it.from_ms) >= MIN_OUTAGE_MS
-        });
-        outages
+        })
     }
 }

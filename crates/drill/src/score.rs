@@ -68,6 +68,8 @@ pub struct DrillScore {
     pub receipt_longest_ms: Option<u64>,
     pub refused: Vec<StepResult>,
     pub outages: Vec<Outage>,
+    /// Those that were too short to test anything.
+    pub short_outages: Vec<Outage>,
     /// Units whose contradiction did not start a review at once.
     pub unflagged_contradictions: Vec<String>,
     /// `None` if there was no export to check.
@@ -147,10 +149,7 @@ impl DrillScore {
             true_sheets.push((&plan.unit, &plan.paper));
             reports.extend(record.current_figures().map(|sheet| (&plan.unit, sheet)));
         }
-        let mut to_come = plan.steps();
-        to_come.retain(|it| {
-            !left_out.contains(it.unit.as_str()) && !ended_steps.contains_key(&it.number)
-        });
+        let (outages, short_outages) = journal.outages();
         let refused_steps = results().filter(|step| step.refusal.is_some());
         let ids = plan.units.iter().map(|it| &it.unit.id);
         let unflagged_units = units.iter().filter(|unit| unit.escaped_review());
@@ -163,12 +162,13 @@ impl DrillScore {
             left_out: ids
                 .filter(|id| left_out.contains(id.as_str()) || !records.units.contains_key(id))
                 .count(),
-            steps_to_come: to_come.len(),
+            steps_to_come: journal.steps_to_come(plan),
             receipts,
             receipt_p99_ms: percentile(waits().collect(), 99),
             receipt_longest_ms: waits().max(),
             refused: refused_steps.cloned().collect(),
-            outages: journal.outages(),
+            outages,
+            short_outages,
             unflagged_contradictions: unflagged_ids.collect(),
             totals,
             kinds: by_task(&units),

@@ -16,8 +16,7 @@ use futures::channel::oneshot;
 use futures::{Stream, StreamExt as _, stream};
 use headquarters::{ChairRequestKind, ImageInfo};
 use receipt::Receipt;
-use setup::UnitKeys;
-use tlog::{SignedNote, leaf_hash};
+use tlog::{SignedNote, SignerKey, leaf_hash};
 
 use crate::notes::{LastReport, deliver, id_source, leaf_of, next_seq, no_receipt_failure};
 use crate::photograph::{Album, JPEG};
@@ -36,7 +35,8 @@ pub struct Chairs<'a> {
     pub retry_timeout: Duration,
     /// Has every note before it is sent.
     pub outbox: Outbox<Directory>,
-    pub keys: &'a BTreeMap<UnitId, UnitKeys>,
+    /// The chair's and the secretary's key of each unit.
+    pub keys: BTreeMap<&'a UnitId, [&'a SignerKey; 2]>,
     /// The photographs. A unit's reports name hers as evidence.
     pub album: Album,
     /// Gives the ids of notes. With the same seed, a later run finds them in the outbox.
@@ -162,11 +162,11 @@ impl Chairs<'_> {
         let Some(leaf) = leaf_of(step, header, last_report, self.album.evidence(step.unit)?) else {
             return Ok(None);
         };
-        let keys = self.keys_of(step.unit)?;
+        let [chair_key, secretary_key] = self.keys_of(step.unit)?;
         let key = if matches!(step.action, Action::SecondEntry(_)) {
-            &keys.secretary
+            secretary_key
         } else {
-            &keys.chair
+            chair_key
         };
         let note = chair::sign(&leaf, &[key]).or_fail(Exit::Failed, STOPPED)?;
         self.outbox
@@ -192,7 +192,7 @@ impl Chairs<'_> {
             }
         };
         let now = self.clock.unix();
-        let chair_key = &self.keys_of(step.unit)?.chair;
+        let [chair_key, _] = self.keys_of(step.unit)?;
         let election = self.client.election();
         let signed_request = chair_request(election, step.unit, request_kind, now, chair_key)
             .or_fail(Exit::Failed, STOPPED)?;
@@ -216,8 +216,8 @@ impl Chairs<'_> {
         }
     }
 
-    fn keys_of(&self, unit: &UnitId) -> CliResult<&UnitKeys> {
-        self.keys.get(unit).ok_or_else(|| {
+    fn keys_of(&self, unit: &UnitId) -> CliResult<[&SignerKey; 2]> {
+        self.keys.get(unit).copied().ok_or_else(|| {
             CliError::new(Exit::Failed, STOPPED).why(format!("the keys of `{unit}` are missing"))
         })
     }

@@ -154,11 +154,7 @@ impl Drill {
 
     /// Whether earlier runs have played every step.
     pub fn has_ended(&self) -> CliResult<bool> {
-        let journal = self.journal()?;
-        let left_out = journal.left_out_units();
-        let mut steps = self.saved_plan.plan.steps();
-        steps.retain(|step| !left_out.contains(step.unit.as_str()));
-        Ok(journal.ended_steps().len() == steps.len())
+        Ok(self.journal()?.steps_to_come(&self.saved_plan.plan) == 0)
     }
 
     /// What has happened so far. It is empty before the first run.

@@ -16,7 +16,7 @@ use crate::handouts::Handouts;
 use crate::photograph::can_photograph;
 use crate::records::VerifiedLog;
 use crate::unit_choice::UnitChoice;
-use crate::units::playable_units;
+use crate::units::{playable_units, players_codes};
 
 const POPPLER_ADVICE: &str = "install Poppler, on Debian with `apt-get install poppler-utils`";
 
@@ -51,8 +51,8 @@ impl PlanSettings {
         let roster = &log.roster()?;
         let random_seed = u64::from(u32::from_le_bytes(SystemRandom.array()));
         let seed = self.seed.unwrap_or(random_seed);
-        let codes = &playable_units(narrator, log, roster, &self.chair_keys_folder)?;
-        let sheets = self.units.sheets(narrator, seed, rules, roster, codes)?;
+        let playable = &playable_units(narrator, log, roster, &self.chair_keys_folder)?;
+        let sheets = self.units.sheets(narrator, seed, rules, roster, playable)?;
         let saved_plan = SavedPlan {
             format: PlanFormat::V1,
             fingerprint: Fingerprint::of(*log.election.genesis()).to_string(),
@@ -64,6 +64,7 @@ impl PlanSettings {
             photographs: BTreeMap::new(),
             plan: self.plan(narrator, seed, rules, &sheets)?,
         };
+        let codes = &players_codes(log, &self.chair_keys_folder, &saved_plan.plan)?;
         Folder::at(&self.folder).fill(|temporary_folder| {
             let folder = temporary_folder.clone();
             let mut drill = Drill { folder, saved_plan };

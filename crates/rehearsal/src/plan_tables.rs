@@ -8,7 +8,7 @@ use cluster_client::{Advise, CliError, CliResult, file_io};
 use drill::Player;
 use drill::sheets::complete_sheet;
 use import::Warn;
-use import::comparison::{ClaimedFigures, Headings, Layout, LayoutChoices, PLACE_KINDS};
+use import::comparison::{ClaimedFigures, Headings, Layout, PLACE_KINDS};
 use import::election::ColumnKind::{self, Chair, Name, Phone, Surname};
 use import::election::{Columns, RowSubject, UnitFinder, phone_numbers};
 use import::table::{check_table, read_list};
@@ -96,8 +96,7 @@ pub fn read_sheets(
     };
     let headings = Headings::of(rules);
     let table = check_table(headings.read_table(file, None, &[]), file, "figures", warn)?;
-    let layout =
-        Layout::of(&table, &headings, rules, &LayoutChoices::default()).map_err(unusable)?;
+    let layout = Layout::of(&table, &headings, rules, &[], None).map_err(unusable)?;
     let (counts, _) = ClaimedFigures::read(&layout, roster);
     let columns = layout.unread_columns().into_iter();
     let columns = columns.map(|name| format!("the column `{name}` is not read"));

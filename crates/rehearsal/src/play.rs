@@ -23,7 +23,7 @@ use crate::chairs::{Chairs, Pace, StepReply};
 use crate::drill_folder::Drill;
 use crate::monitor::DrillMonitor;
 use crate::records::VerifiedLog;
-use crate::units::{UnitsOfRun, are_in_force, mark_played, read_played, read_unit_keys};
+use crate::units::{UnitsOfRun, are_in_force, mark_played, read_played, read_signing_keys};
 use crate::words::{first_few, label_of};
 
 const MAX_IN_FLIGHT: usize = 64;
@@ -95,7 +95,7 @@ impl<'d> DrillRun<'d> {
         let mut left_out = Vec::new();
         for unit_plan in &self.drill.saved_plan.plan.units {
             let id = &unit_plan.unit.id;
-            let cards = read_unit_keys(self.keys_folder, id).advise(KEYS_ADVICE)?;
+            let cards = read_signing_keys(self.keys_folder, id).advise(KEYS_ADVICE)?;
             let should_play = if self.journal.0.is_empty() {
                 log.view.head(id)?.is_none()
                     && !played_units.contains(id)
@@ -195,12 +195,13 @@ impl<'d> DrillRun<'d> {
             time_limit: RETRY_WINDOW,
             ..RetrySchedule::default()
         };
+        let keys = units.keys.iter();
         Ok(Chairs {
             retry_timeout: RETRY_WINDOW,
             client: Client::new(connections, Arc::clone(&units.election)).with_schedule(schedule),
             headquarters,
             outbox: self.drill.outbox()?,
-            keys: &units.keys,
+            keys: keys.map(|(unit, keys)| (unit, keys.each_ref())).collect(),
             album: self.drill.album()?,
             id_seed: self.drill.id_seed(),
             clock: SystemClock::start(),

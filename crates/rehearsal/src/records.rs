@@ -10,8 +10,9 @@ use cluster_client::random::Random as _;
 use cluster_client::{CliError, CliResult, Exit, verify_receipt_for};
 use drill::score::{ReceiptsCheck, Records, UnitRecord, UnitVersion};
 use ledger::{Fault, Release, Tables, View};
-use receipt::{Bundle, Election, Leaf, Receipt};
-use tlog::{LeafIndex, SignedNote, UnixSeconds};
+use rayon::prelude::*;
+use receipt::{Bundle, Election, Leaf, Receipt, UnverifiedReceipt};
+use tlog::{Checkpoint, LeafIndex, SignedCheckpoint, SignedNote, UnixSeconds};
 
 use crate::drill_folder::Drill;
 use crate::notes::id_source;
@@ -56,7 +57,11 @@ impl VerifiedLog<'_> {
     /// Verifies each receipt of an outbox again, and looks for its leaf in the log.
     pub(crate) fn check_receipts(&self, outbox: &[Entry]) -> Result<ReceiptsCheck, Fault> {
         let mut check = ReceiptsCheck::default();
-        for Entry { name, note, state } in outbox {
+        for (Entry { name, note, state }, is_proven) in outbox.iter().zip(self.prove_all(outbox)) {
+            if is_proven {
+                check.verified += 1;
+                continue;
+            }
             let State::Receipted { receipt } = state else {
                 continue;
             };
@@ -76,6 +81,35 @@ impl VerifiedLog<'_> {
             check.problems.push(problem);
         }
         Ok(check)
+    }
+
+    /// For each entry, whether its receipt leads from a leaf of this log to a cosigned checkpoint. The leaves' signatures
+    /// were verified with the log, and many receipts share a checkpoint, so this needs few signature checks.
+    fn prove_all(&self, outbox: &[Entry]) -> Vec<bool> {
+        let checkpoints = outbox.par_iter().map(|entry| self.checkpoint_over(entry));
+        let checkpoints: Vec<_> = checkpoints.collect();
+        let distinct: BTreeSet<&Vec<u8>> = checkpoints.iter().flatten().collect();
+        let cosigned = distinct.into_par_iter().filter(|bytes| {
+            let signed = SignedCheckpoint::parse(bytes);
+            signed.is_ok_and(|it| verify::verify_checkpoint(&it, self.election).is_ok())
+        });
+        let cosigned: BTreeSet<&Vec<u8>> = cosigned.collect();
+        let is_proven = |it: &Option<Vec<u8>>| it.as_ref().is_some_and(|it| cosigned.contains(it));
+        checkpoints.iter().map(is_proven).collect()
+    }
+
+    /// The bytes of a receipt's checkpoint, if the receipt includes the entry's note where this log has it.
+    fn checkpoint_over(&self, entry: &Entry) -> Option<Vec<u8>> {
+        let State::Receipted { receipt } = &entry.state else {
+            return None;
+        };
+        let receipt = UnverifiedReceipt::parse(receipt).ok()?;
+        let hash = receipt.leaf_hash();
+        let index = self.view.leaf_by_hash(&hash).ok().flatten()?;
+        let Checkpoint { size, root, .. } = receipt.checkpoint().checkpoint();
+        receipt.proof().verify(index, *size, hash, root).ok()?;
+        let is_own = receipt.index() == index && receipt.entry() == entry.note.as_slice();
+        is_own.then(|| receipt.checkpoint().to_bytes())
     }
 
     /// A leaf that a recovery lost may have been recorded again anywhere. Any other must be where its receipt says.

@@ -154,6 +154,7 @@ impl ScorePage<'_> {
     fn system_text(&self) -> (String, Vec<String>) {
         let receipts = &self.score.receipts;
         let outages = &self.score.outages;
+        let short_outages = &self.score.short_outages;
         let total = receipts.verified + receipts.problems.len();
         let mut sentences = vec![format!(
             "Receipts of reports and second entries: {} of {total} are valid and in the log.",
@@ -168,13 +169,22 @@ impl ScorePage<'_> {
         }
         sentences.extend(self.faults());
         sentences.push(self.totals_text());
-        if !outages.is_empty() {
-            let outages: Vec<String> = outages.iter().map(outage_text).collect();
-            sentences.push(format!("Outage: {}.", first_few(&outages)));
-        }
-        if !outages.iter().any(|outage| outage.was_leader) {
+        let short_heading = "Too short to count, and perhaps caused by Ctrl-C";
+        for (heading, list) in [("Outage", outages), (short_heading, short_outages)] {
+            let texts: Vec<String> = list.iter().map(outage_text).collect();
             sentences
-                .push("Not checked: the loss of the leading node, which kept running.".to_owned());
+                .extend((!list.is_empty()).then(|| format!("{heading}: {}.", first_few(&texts))));
+        }
+        if !outages.iter().any(|it| it.was_leader) {
+            let has_stopped = short_outages.iter().any(|it| it.was_leader);
+            let why = if has_stopped {
+                "was missed only briefly"
+            } else {
+                "kept running"
+            };
+            sentences.push(format!(
+                "Not checked: the loss of the leading node, which {why}."
+            ));
         }
         let mut heading = format!("The system: {}", self.score.system);
         if self.score.totals.as_ref().is_none_or(|it| it.reports == 0) {

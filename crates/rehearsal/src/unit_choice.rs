@@ -7,7 +7,7 @@ use cluster_client::{Advise, CliError, CliResult, Exit, Narrator, OrFail};
 use drill::Random;
 use drill::sheets::{first_error, generate};
 
-use crate::units::{PLAYED_FILE, TelephoneCodes};
+use crate::units::PLAYED_FILE;
 use crate::words::{first_few, unit_label};
 
 /// The default is every unit, with invented figures.
@@ -30,13 +30,13 @@ impl UnitChoice {
         seed: u64,
         rules: &ElectionRules,
         roster: &Roster,
-        playable: &TelephoneCodes,
+        playable: &BTreeSet<UnitId>,
     ) -> CliResult<Vec<(Unit, Worksheet)>> {
         let units = roster.real_units().filter(|unit| self.has(roster, unit));
         let mut units: Vec<Unit> = units.cloned().collect();
         let (part, whole) = self.share.unwrap_or((1, 1));
         let max_units = (units.len() * part).div_ceil(whole);
-        units.retain(|unit| playable.contains_key(&unit.id));
+        units.retain(|unit| playable.contains(&unit.id));
         Random::fork(seed, "units").shuffle(&mut units);
         units.truncate(max_units);
         units.sort_by(|one, other| one.id.cmp(&other.id));

@@ -4,9 +4,11 @@ use std::collections::{BTreeMap, BTreeSet};
 use std::path::Path;
 use std::sync::Arc;
 
-use caucus::{Roster, UnitId, count_with_noun};
+use caucus::{Roster, Unit, UnitId, count_with_noun};
 use cluster_client::{Advise, CliError, CliResult, Narrator, OrFail, file_io};
+use drill::{Plan, UnitPlan};
 use files::whole::{self, Access};
+use rayon::prelude::*;
 use receipt::{Election, VoucherCode};
 use setup::UnitKeys;
 use tlog::SignerKey;
@@ -18,7 +20,6 @@ use crate::words::{first_few, unit_label};
 /// cannot tell: a unit whose call or photograph still waits has no report.
 pub(crate) const PLAYED_FILE: &str = "played-by-drills.txt";
 
-/// The unused telephone codes of each unit that can be played.
 pub(crate) type TelephoneCodes = BTreeMap<UnitId, Vec<VoucherCode>>;
 
 /// The units that have no report and no earlier drill, and whose valid cards are in the folder `chairs`.
@@ -27,26 +28,30 @@ pub(crate) fn playable_units(
     log: &VerifiedLog<'_>,
     roster: &Roster,
     chairs: &Path,
-) -> CliResult<TelephoneCodes> {
+) -> CliResult<BTreeSet<UnitId>> {
     const ADVICE: &str = "give this rehearsal's folder `sealed/chairs` with --chairs; after `tally rehearse` it is `chairs`";
     std::fs::read_dir(chairs)
         .or_unreadable(chairs)
         .advise(ADVICE)?;
-    let mut playable = TelephoneCodes::new();
-    let mut without_cards = Vec::new();
     let played_units = read_played(chairs)?;
+    let mut units: Vec<&Unit> = Vec::new();
     for unit in roster.units() {
-        if unit.id.is_canary()
-            || played_units.contains(&unit.id)
-            || log.view.head(&unit.id)?.is_some()
-        {
-            continue;
+        let id = &unit.id;
+        if !id.is_canary() && !played_units.contains(id) && log.view.head(id)?.is_none() {
+            units.push(unit);
         }
-        match unused_codes(log, chairs, &unit.id)? {
-            Some(codes) => {
-                playable.insert(unit.id.clone(), codes);
-            }
-            None => without_cards.push(unit_label(roster, unit)),
+    }
+    let have_cards = units.par_iter().map(|unit| {
+        read_signing_keys(chairs, &unit.id).map_or(Ok(false), |keys| are_in_force(log, &keys))
+    });
+    let have_cards: Vec<_> = have_cards.collect();
+    let mut playable = BTreeSet::new();
+    let mut without_cards = Vec::new();
+    for (unit, has_cards) in units.into_iter().zip(have_cards) {
+        if has_cards? {
+            playable.insert(unit.id.clone());
+        } else {
+            without_cards.push(unit_label(roster, unit));
         }
     }
     let message = format!(
@@ -65,50 +70,55 @@ pub(crate) fn playable_units(
     Ok(playable)
 }
 
-/// `None` if the folder lacks the unit's valid cards.
-fn unused_codes(
+/// The unused telephone codes of each unit that has a player.
+pub(crate) fn players_codes(
     log: &VerifiedLog<'_>,
     chairs: &Path,
-    unit: &UnitId,
-) -> CliResult<Option<Vec<VoucherCode>>> {
-    let keys = match read_unit_keys(chairs, unit) {
-        Ok(keys) if are_in_force(log, &keys)? => keys,
-        Ok(_) | Err(_) => return Ok(None),
-    };
-    let mut codes = Vec::new();
-    for code in keys.vouchers {
-        let voucher = log.view.voucher(unit, &code)?;
-        if voucher.is_some_and(|it| it.used_by.is_none()) {
-            codes.push(code);
+    plan: &Plan,
+) -> CliResult<TelephoneCodes> {
+    let mut codes = TelephoneCodes::new();
+    for UnitPlan { unit, .. } in plan.units.iter().filter(|it| it.player.is_some()) {
+        for code in read_codes(chairs, &unit.id)? {
+            let voucher = log.view.voucher(&unit.id, &code)?;
+            if voucher.is_some_and(|it| it.used_by.is_none()) {
+                codes.entry(unit.id.clone()).or_default().push(code);
+            }
         }
     }
-    Ok(Some(codes))
+    Ok(codes)
 }
 
 /// The units of a plan that a run plays.
 #[derive(Debug)]
 pub struct UnitsOfRun {
     pub(crate) election: Arc<Election>,
-    pub(crate) keys: BTreeMap<UnitId, UnitKeys>,
+    pub(crate) keys: BTreeMap<UnitId, [SignerKey; 2]>,
     /// The ids of the others.
     pub(crate) left_out_ids: Vec<String>,
 }
 
 /// Reads a unit's keys and telephone codes from the folder `chairs`.
 pub fn read_unit_keys(chairs: &Path, unit: &UnitId) -> CliResult<UnitKeys> {
-    let file = |extension: &str| chairs.join(format!("{unit}.{extension}"));
-    let key_a = read_key(&file("key"))?;
-    let key_b = read_key(&file("b.key"))?;
-    let key_s = read_key(&file("s.key"))?;
-    let codes = file_io::read_text(&file("vouchers"))?;
-    let vouchers: Result<_, _> = codes.lines().map(VoucherCode::parse).collect();
-    let vouchers = vouchers.or_unreadable(&file("vouchers"))?;
+    let [chair, secretary] = read_signing_keys(chairs, unit)?;
     Ok(UnitKeys {
-        chair: key_a,
-        spare: key_b,
-        secretary: key_s,
-        vouchers,
+        chair,
+        spare: read_key(&chairs.join(format!("{unit}.b.key")))?,
+        secretary,
+        vouchers: read_codes(chairs, unit)?,
     })
+}
+
+/// The keys with which a drill signs: the chair's and the secretary's.
+pub(crate) fn read_signing_keys(chairs: &Path, unit: &UnitId) -> CliResult<[SignerKey; 2]> {
+    let read = |extension: &str| read_key(&chairs.join(format!("{unit}.{extension}")));
+    Ok([read("key")?, read("s.key")?])
+}
+
+fn read_codes(chairs: &Path, unit: &UnitId) -> CliResult<Vec<VoucherCode>> {
+    let file = chairs.join(format!("{unit}.vouchers"));
+    let text = file_io::read_text(&file)?;
+    let codes: Result<_, _> = text.lines().map(VoucherCode::parse).collect();
+    codes.or_unreadable(&file)
 }
 
 /// Reads an unencrypted key of a rehearsal or a development election.
@@ -117,12 +127,15 @@ pub fn read_key(file: &Path) -> CliResult<SignerKey> {
 }
 
 /// Whether the chair's and the secretary's key may still sign.
-pub(crate) fn are_in_force(log: &VerifiedLog<'_>, keys: &UnitKeys) -> CliResult<bool> {
+pub(crate) fn are_in_force(
+    log: &VerifiedLog<'_>,
+    [chair, secretary]: &[SignerKey; 2],
+) -> CliResult<bool> {
     let is_in_force = |key: &tlog::VerifierKey| {
         let in_force = log.view.keys_in_force_named(key.name().as_str());
         in_force.map(|keys| keys.contains(&key.into()))
     };
-    Ok(is_in_force(keys.chair.verifier())? && is_in_force(keys.secretary.verifier())?)
+    Ok(is_in_force(chair.verifier())? && is_in_force(secretary.verifier())?)
 }
 
 pub(crate) fn read_played(chairs: &Path) -> CliResult<BTreeSet<UnitId>> {

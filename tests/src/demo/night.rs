@@ -81,12 +81,14 @@ pub(super) async fn play(
     let client = Client::new(cluster.connections.clone(), Arc::clone(&cluster.election));
     let chair_client = ChairClient::open(client, folder)?;
     let clock = chair_client.clock;
+    let units = keyed_election.units.iter();
+    let keys = units.map(|(unit, keys)| (unit, [&keys.chair, &keys.secretary]));
     let chairs = Chairs {
         client: chair_client.inner,
         headquarters: Headquarters::desks_at(&cluster.connections, cluster)?,
         retry_timeout: PATIENT_RETRIES.time_limit,
         outbox: chair_client.outbox,
-        keys: &keyed_election.units,
+        keys: keys.collect(),
         album: Album::default(),
         id_seed: options.seed,
         clock,

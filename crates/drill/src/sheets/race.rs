@@ -20,7 +20,7 @@ impl<'r> SeatRace<'r> {
 
     fn for_contest(rules: &'r ContestRules, sheets: &[(Unit, Worksheet)]) -> Option<Self> {
         let groups = rules.groups().iter().map(|group| &group.id);
-        let groups = groups.filter(|id| id.can_lead());
+        let groups = groups.filter(|id| is_candidate(rules, id));
         let mut groups: Vec<GroupId> = groups.map(|id| rules.group_in_report(id)).collect();
         groups.sort_by_cached_key(|group| {
             Reverse(votes(rules, sheets.iter().map(|(_, sheet)| sheet), group))
@@ -104,6 +104,11 @@ impl<'r> SeatRace<'r> {
             *sheet = sheet.clone().with(new_cells);
         }
     }
+}
+
+/// Whether invented figures may let this line lead. Older rule files do not mark `Other`, so its id counts too.
+pub(super) fn is_candidate(rules: &ContestRules, group: &GroupId) -> bool {
+    rules.can_lead(group) && !group.has_several_people() && group.as_str() != "uncommitted"
 }
 
 /// A group's votes or delegates on these sheets.

@@ -91,19 +91,25 @@ impl CaucusRoom {
             preferences,
         };
         let open_groups: Vec<GroupId> = room.sizes.keys().cloned().collect();
-        for _ in 0..attendees {
-            room.join(random, &open_groups);
-        }
+        room.join(random, attendees, &open_groups, false);
         room
     }
 
-    /// One person joins one of the open groups.
-    fn join(&mut self, random: &mut Random, open_groups: &[GroupId]) {
+    /// Each person joins one of the open groups, or leaves.
+    fn join(&mut self, random: &mut Random, people: u64, open_groups: &[GroupId], may_leave: bool) {
         let weight = |group: &GroupId| self.preferences.get(group).copied().unwrap_or(1);
         let weights: Vec<u64> = open_groups.iter().map(weight).collect();
-        let index = random.weighted_index(&weights);
-        if let Some(size) = index.and_then(|index| self.sizes.get_mut(open_groups.get(index)?)) {
-            *size += 1;
+        let mut counts = vec![0_u64; open_groups.len()];
+        for _ in 0..people {
+            if !(may_leave && random.chance_per_mille(LEAVERS_PER_MILLE))
+                && let Some(index) = random.weighted_index(&weights)
+                && let Some(count) = counts.get_mut(index)
+            {
+                *count += 1;
+            }
+        }
+        for (group, count) in open_groups.iter().zip(counts) {
+            *self.sizes.entry(group.clone()).or_default() += count;
         }
     }
 
@@ -127,7 +133,10 @@ impl CaucusRoom {
         }
         let mut movers: Vec<GroupId> = self.sizes.keys().cloned().collect();
         movers.retain(|group| !viable.contains(group));
-        self.move_people(random, &movers, &viable, may_leave);
+        for group in movers {
+            let size = self.sizes.insert(group, 0).unwrap_or_default();
+            self.join(random, size, &viable, may_leave);
+        }
         let mut remaining = viable;
         while u64::try_from(remaining.len()).is_ok_and(|groups| groups > max_groups) {
             let smallest = remaining.iter().map(|group| self.size(group)).min();
@@ -137,29 +146,13 @@ impl CaucusRoom {
                 return;
             };
             remaining.retain(|group| *group != loser);
-            self.move_people(random, &[loser], &remaining, may_leave);
+            let size = self.sizes.insert(loser, 0).unwrap_or_default();
+            self.join(random, size, &remaining, may_leave);
         }
     }
 
     fn size(&self, group: &GroupId) -> u64 {
         self.sizes.get(group).copied().unwrap_or_default()
-    }
-
-    fn move_people(
-        &mut self,
-        random: &mut Random,
-        from: &[GroupId],
-        destinations: &[GroupId],
-        may_leave: bool,
-    ) {
-        for group in from {
-            let size = self.sizes.insert(group.clone(), 0).unwrap_or_default();
-            for _ in 0..size {
-                if !(may_leave && random.chance_per_mille(LEAVERS_PER_MILLE)) {
-                    self.join(random, destinations);
-                }
-            }
-        }
     }
 
     /// The smaller groups join the largest one, smallest first, until it is viable.

@@ -9,7 +9,7 @@ use caucus::{
 
 use super::award_sheet::to_worksheet;
 use super::checks::satisfy_checks;
-use super::race::SeatRace;
+use super::race::{SeatRace, is_candidate};
 use super::room_simulation::{CandidateStrengths, cast_votes, simulate_caucus};
 use super::slips::first_error;
 use crate::random::Random;
@@ -97,13 +97,13 @@ fn complete_part(rules: &SheetRules, known_cells: &BTreeMap<Cell, u64>) -> Works
     satisfy_checks(&mut Random::new(0), rules, sheet, &free_cells)
 }
 
-/// Candidates get a random rank, and each is weaker than the one before.
-fn draw_strengths(random: &mut Random, rules: &SheetRules) -> CandidateStrengths {
+/// Candidates get a random rank, and each is weaker than the one before. All other lines get few votes.
+fn draw_strengths(random: &mut Random, rules: &ContestRules) -> CandidateStrengths {
     let mut groups: Vec<_> = rules.groups().iter().map(|it| it.id.clone()).collect();
     random.shuffle(&mut groups);
     let mut strength = 1_000;
     let weighted_groups = groups.into_iter().map(|group| {
-        if group.is_write_ins() || group.as_str() == "uncommitted" {
+        if !is_candidate(rules, &group) {
             return (group, 25);
         }
         strength = strength * random.between(55, 95) / 100 + 1;
@@ -256,7 +256,7 @@ fn shared_cells(part: &ContestRules, sheet: &Worksheet) -> Vec<(Cell, u64)> {
     cells
 }
 
-/// A sheet of `part` with the room and the column totals of `model`, the sheet of another contest. Each of its rows is a
+/// A sheet of `part` with the room and the column totals of `model`, the sheet of another contest. Each candidate's row is a
 /// sum of the model's rows, so it passes the same checks.
 fn derive_sheet(part: &ContestRules, model: &Worksheet) -> Worksheet {
     let initial_cells = part.cells().map(|cell| {
@@ -264,8 +264,12 @@ fn derive_sheet(part: &ContestRules, model: &Worksheet) -> Worksheet {
         (cell, number.copied().unwrap_or_default())
     });
     let mut cells: BTreeMap<Cell, u64> = initial_cells.collect();
+    let mut candidates: Vec<_> = part.groups().iter().collect();
+    if candidates.iter().any(|it| is_candidate(part, &it.id)) {
+        candidates.retain(|it| is_candidate(part, &it.id));
+    }
     for column in part.form().group_columns() {
-        let groups = part.groups().iter().cycle();
+        let groups = candidates.iter().cycle();
         for ((_, number), group) in model.column(column.id).iter().zip(groups) {
             *cells.entry(Cell::of(column.id, &group.id)).or_default() += number;
         }

@@ -1,5 +1,6 @@
 //! The node processes of a rehearsal.
 
+use std::collections::BTreeMap;
 use std::path::Path;
 use std::time::Duration;
 
@@ -11,12 +12,16 @@ use rustix::process::{Pid, Signal, kill_process};
 use setup::NodePlan;
 use setup::folder::Folder;
 use tokio::process::{Child, Command};
+use tokio::time::timeout;
 
 use super::Rehearsal;
 use super::ports::pages_address;
 
 /// How long a node may take to stop before it is killed. That loses no acknowledged report.
 const STOP_TIMEOUT: Duration = Duration::from_secs(3);
+
+/// Nodes that end within this time of each other get one message, because only together they show whether reporting continues.
+const COMMON_END_WINDOW: Duration = Duration::from_secs(1);
 
 /// Three nodes and a browser share a laptop's processor, so a slow leader gets more time than by default.
 const RAFT_TIMERS_TOML: &str =
@@ -56,31 +61,48 @@ impl Nodes {
         plans.iter().map(start).collect::<CliResult<_>>().map(Self)
     }
 
-    /// Reports each node that ends, and returns when none is left.
+    /// Reports the nodes that end, and returns when none is left.
     pub async fn watch(&mut self, narrator: impl Narrator, resume_command: &str) -> CliError {
         while !self.0.is_empty() {
-            let nodes = self.0.iter_mut();
-            let waits = nodes.map(|node| Box::pin(node.process.wait()));
-            let (status, index, _) = select_all(waits).await;
-            let node = self.0.remove(index);
+            let mut ended = BTreeMap::from([self.next_end().await]);
+            while !self.0.is_empty()
+                && let Ok((id, cause)) = timeout(COMMON_END_WINDOW, self.next_end()).await
+            {
+                ended.insert(id, cause);
+            }
+            let (ids, causes): (Vec<String>, Vec<Option<String>>) = ended.into_iter().unzip();
+            let (verb, pronoun) = if ids.len() == 1 {
+                ("has", "it")
+            } else {
+                ("have", "them")
+            };
             let impact = if self.0.len() > 1 {
                 "reporting continues while the other two work"
             } else {
                 "no report is recorded"
             };
             narrator.warn(&format!(
-                "{} has stopped, and {impact}. To bring it back, press Ctrl-C and run `{resume_command}`",
-                node.id
+                "{} {verb} stopped, and {impact}. To bring {pronoun} back, press Ctrl-C and run `{resume_command}`",
+                caucus::list_in_words(&ids, "and")
             ));
-            if status.is_ok_and(|status| status.code().is_some_and(|code| code != 0)) {
-                let log = node.folder.read("log").unwrap_or_default();
-                let cause = log.lines().last().unwrap_or_default();
+            for cause in causes.into_iter().flatten() {
                 narrator.warn(&format!(
                     "{cause}\nFix the cause, and run this again. If its data are lost or damaged, add --reset, which deletes all reports"
                 ));
             }
         }
         CliError::new(Exit::Failed, "all nodes have stopped")
+    }
+
+    /// Waits for the end of a node, of which one must be left. Returns its id, and its last message if it has failed.
+    async fn next_end(&mut self) -> (String, Option<String>) {
+        let waits = self.0.iter_mut().map(|node| Box::pin(node.process.wait()));
+        let (status, index, _) = select_all(waits).await;
+        let node = self.0.remove(index);
+        let has_failed = status.is_ok_and(|status| status.code().is_some_and(|code| code != 0));
+        let log = has_failed.then(|| node.folder.read("log").unwrap_or_default());
+        let cause = log.map(|log| log.lines().last().unwrap_or_default().to_owned());
+        (node.id.clone(), cause)
     }
 
     pub async fn stop(mut self) {
@@ -122,7 +144,7 @@ impl Node {
         if let Some(pid) = id.and_then(|id| Pid::from_raw(id.try_into().ok()?)) {
             let _ = kill_process(pid, Signal::TERM);
         }
-        let ended = tokio::time::timeout(STOP_TIMEOUT, self.process.wait()).await;
+        let ended = timeout(STOP_TIMEOUT, self.process.wait()).await;
         if ended.is_err() {
             let _ = self.process.kill().await;
         }

@@ -7,7 +7,6 @@ use admin::cluster::ClusterStart;
 use admin::desks::DeskClient;
 use admin::health::{LatestHealth, Monitor, Targets, Verdict};
 use admin::members::View;
-use cluster_client::clock::SystemClock;
 use cluster_client::connection::{Connections, NodeAddress};
 use cluster_client::{CliResult, Client, Exit, Narrator, OrFail, bundle, file_io};
 
@@ -47,7 +46,7 @@ impl Rehearsal {
             key: &read_key(&self.key_file("admin", 1))?,
         };
         View::fetch_until(connections, |view| view.silent_addresses().next().is_none()).await;
-        start.initialize(&SystemClock::start()).await?;
+        start.initialize().await?;
         View::fetch_until(connections, is_healthy).await;
         Ok(())
     }

@@ -160,8 +160,8 @@ pub(in crate::cli::guided) fn write_plan(
     log: &VerifiedLog<'_>,
     settings: &PlanSettings,
 ) -> CliResult<Drill> {
-    let precincts = log.election.latest_version().roster().real_units().count();
-    let progress = Progress::start(output, "planning the drill of", precincts, "precincts");
+    let roster = log.election.latest_version().roster();
+    let progress = Progress::for_precincts(output, "planning the drill of", roster);
     settings.write(output, log, |done| progress.set_done(done))
 }
 
