@@ -199,6 +199,8 @@ pub(super) const PAGE_DOWN: Check =
     warning(Other, "TallyAddressUnreachable").impact(SomeCannotOpenPage);
 pub(super) const PAGE_CERTIFICATE_ENDS: Check = warning(Other, "TallyCertificateExpiring");
 pub(super) const RESULTS_STALE: Check = failure(Readers, "TallyResultsStale");
+pub(super) const RESULTS_UNKNOWN: Check =
+    check(Readers, NotChecked).remedy("fix the other problems, and run this command again");
 pub(super) const TEST_REPORT_FAILS: Check = warning(Other, "TallyNoLeader");
 pub(super) const WATCHER_MISSING: Check = warning(Other, "TallyWatcherMissing");
 pub(super) const BACKUP_STALE: Check = warning(Other, "TallyBackupStale");

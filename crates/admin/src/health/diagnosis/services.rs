@@ -97,9 +97,18 @@ pub(super) fn results_row(external: &ExternalChecks, diagnosis: &mut Diagnosis) 
     match &external.results_age {
         None => Badge::NOT_CHECKED.row(NAME, "no address was given"),
         Some(Ok(age)) if *age <= limits::RESULTS_AGE_SECONDS => {
+            let age = format!("{} old", duration_text(*age));
+            // Results from just before the cluster failed are still young.
+            if diagnosis.impact >= Impact::NoReceipts {
+                let message = format!(
+                    "not checked whether {site} gives readers current results: they are {age}, and another check has failed"
+                );
+                diagnosis.add(checks::RESULTS_UNKNOWN, message);
+                return Badge::NOT_CHECKED.row(NAME, age);
+            }
             let message = format!("{site} gives readers current results");
             diagnosis.pass(CheckName::Readers, message);
-            Badge::GOOD.row(NAME, format!("{} old", duration_text(*age)))
+            Badge::GOOD.row(NAME, age)
         }
         Some(Ok(age)) => {
             let message = format!("{} old", duration_text(*age));

@@ -5,7 +5,9 @@ use proto::health::Cause;
 use proto::v1::NodeStatus;
 
 use super::{NO_MARGIN, healthy};
+use crate::health::diagnosis::evaluate;
 use crate::health::doctor::check_expiry_at_close;
+use crate::health::history::History;
 use crate::health::observation::Observation;
 use crate::health::{CheckName, Checkup, Severity, Verdict};
 use crate::members::View;
@@ -61,9 +63,11 @@ fn checkup_of_the_last_node_compares_no_logs_and_names_the_recovery() {
     observation.kill(2);
     let problem = "leader: no majority: nothing can be recorded";
     observation.fail(&[0], Cause::NoMajority, problem);
-    let checkup = checkup(&observation.view);
+    let verdict = evaluate(&observation, &History::default()).verdict;
+    let checkup = Checkup::new(&observation.view, verdict);
     let line = |name| checkup.checks.iter().find(|it| it.name == name).unwrap();
     assert_eq!(line(CheckName::Agreement).severity, Severity::NotChecked);
+    assert_eq!(line(CheckName::Readers).severity, Severity::NotChecked);
     let remedy = line(CheckName::Leader).remedy.as_deref().unwrap();
     assert!(remedy.ends_with("docs/recovery.md"), "{remedy}");
 }
