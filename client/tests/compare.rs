@@ -10,7 +10,7 @@ mod spellings;
 mod tables;
 
 use caucus::{ElectionRules, Roster, SheetRules, UnitId, Worksheet};
-use import::comparison::{ClaimedFigures, Headings, Layout, LayoutChoices, PublishedSheets};
+use import::comparison::{ClaimedFigures, Headings, Layout, PublishedSheets};
 use proto::v1::{self, ContestTerms, GroupResult, ResultsSnapshot, UnitResult};
 
 /// Reads a text as a campaign's file: its figures, and the columns that were not read.
@@ -24,11 +24,7 @@ fn read(
     std::fs::write(&file, text).unwrap();
     let headings = Headings::of(rules);
     let table = headings.read_table(file.path(), None, &[]).unwrap();
-    let choices = LayoutChoices {
-        sheet_column: sheet_column.map(str::to_owned),
-        ..LayoutChoices::default()
-    };
-    let layout = Layout::of(&table, &headings, rules, &choices)?;
+    let layout = Layout::of(&table, &headings, rules, &[], sheet_column)?;
     Ok((
         ClaimedFigures::read(&layout, roster).0,
         layout.unread_columns(),

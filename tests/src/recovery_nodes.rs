@@ -54,8 +54,8 @@ impl RecoveryNodes {
             nodes.push((plan, keys));
         }
         let lines = nodes.iter().map(|(_, keys)| keys.manifest_line()).collect();
-        let recovery = recovery_version(&cluster.election, copy, origin, lines, &mut random, now)?;
-        let text = recovery.manifest.text();
+        let manifest = recovery_version(&cluster.election, copy, origin, lines, &mut random, now)?;
+        let text = manifest.text();
         let people = &cluster.keyed_election.people;
         let signers = people.get(&Role::Authority).context("no authority")?;
         let lines = signers.iter().take(2).map(|key| key.sign(&text)).collect();
@@ -65,7 +65,7 @@ impl RecoveryNodes {
             leaf_index: None,
             receipt: None,
         });
-        for file in &recovery.policies {
+        for file in &setup::policy_files(&manifest) {
             let hash = tlog::sha256(file.as_bytes());
             bundle.files.insert(hash, file.clone().into_bytes());
         }
@@ -88,7 +88,7 @@ impl RecoveryNodes {
             addresses.push(NodeAddress::parse(&plan.api_address.to_string())?);
         }
         Ok(Self {
-            manifest: recovery.manifest,
+            manifest,
             bundle,
             configs,
             addresses,

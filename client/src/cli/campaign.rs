@@ -10,8 +10,8 @@ use clap::Args;
 use cluster_client::connection::Connections;
 use cluster_client::request::GetAllSheets;
 use import::comparison::{
-    AddedRows, ClaimedFigures, Comparison, ContestListing, Headings, Layout, LayoutChoices,
-    Listing, PLACE_KINDS, PublishedSheets, contest_template, template,
+    AddedRows, ClaimedFigures, Comparison, ContestListing, Headings, Layout, Listing, PLACE_KINDS,
+    PublishedSheets, contest_template, template,
 };
 use import::election::ColumnChoice;
 use import::table::check_table;
@@ -104,11 +104,8 @@ impl Compare {
             Headings::with_default_contest(&published.rules, contest.and_then(contest_id));
         let table = headings.read_table(&self.file, self.sheet.as_deref(), &self.columns);
         let table = check_table(table, &self.file, "figures", warn)?;
-        let choices = LayoutChoices {
-            precinct_choices: self.columns.clone(),
-            sheet_column: self.figures.clone(),
-        };
-        let layout = Layout::of(&table, &headings, &published.rules, &choices)
+        let figures = self.figures.as_deref();
+        let layout = Layout::of(&table, &headings, &published.rules, &self.columns, figures)
             .map_err(|why| self.unusable_file().why(why))?;
         let (counts, summed_rows) = self.read_counts(&layout, &published.roster)?;
         let contests = self.by_contest(&counts, &published, contest)?;

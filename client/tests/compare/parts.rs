@@ -1,6 +1,6 @@
 //! Rows that split one count, and rows that only look so.
 
-use import::comparison::{ClaimedFigures, Headings, Layout, LayoutChoices};
+use import::comparison::{ClaimedFigures, Headings, Layout};
 
 use super::tables::read_as_lines;
 use super::{roster, vote_rules};
@@ -143,7 +143,7 @@ fn read_names_the_added_rows() {
     std::fs::write(&file, text).unwrap();
     let headings = Headings::of(&rules);
     let table = headings.read_table(file.path(), None, &[]).unwrap();
-    let layout = Layout::of(&table, &headings, &rules, &LayoutChoices::default()).unwrap();
+    let layout = Layout::of(&table, &headings, &rules, &[], None).unwrap();
     let (_, summed_rows) = ClaimedFigures::read(&layout, &roster());
     assert_eq!(
         serde_json::to_string(&summed_rows).unwrap(),

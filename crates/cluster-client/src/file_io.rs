@@ -40,9 +40,10 @@ pub fn parse_lines<T>(
     path: &Path,
     parse: impl FnOnce(&str) -> Result<T, LineError>,
 ) -> CliResult<Result<T, LineError>> {
-    let lines = text::normalize_lines(&read_text(path)?);
-    Ok(parse(&lines.text).map_err(|error| LineError {
-        line: lines.file_line(error.line),
+    let saved = read_text(path)?;
+    let parsed = parse(&text::normalize_lines(&saved));
+    Ok(parsed.map_err(|error| LineError {
+        line: text::line_before_normalizing(&saved, error.line),
         what: error.what,
     }))
 }

@@ -14,7 +14,7 @@ mod typography;
 mod words;
 
 pub use encoding::{NotText, decode, to_windows_1252};
-pub use lines::{Lines, normalize_lines};
+pub use lines::{line_before_normalizing, normalize_lines};
 pub use number::{DecimalMark, is_digits, whole_number_digits, without_exponent};
 pub use typography::{normalize_name, straighten_quotes};
 pub use words::{has_listed_word, is_listed_word, joined, words, words_without};

@@ -29,7 +29,7 @@ pub use counts::{ClaimedFigures, LeftOut};
 pub use differences::{Comparison, DifferingUnit};
 pub use effect::{Shift, UnitImpact};
 pub use headings::{Headings, PLACE_KINDS, cell_name};
-pub use layout::{Layout, LayoutChoices};
+pub use layout::Layout;
 pub use listing::{ContestListing, Listing};
 pub use occurrences::AddedRows;
 pub use published::PublishedSheets;

@@ -10,7 +10,7 @@ use spreadsheet::Table;
 use crate::contest_file::{ContestFile, ContestsAndSheets};
 use crate::election::{
     self, ColumnChoice, ColumnDoubt, ColumnKind, Columns, ContestAssignment, JoinRows,
-    NightTemplate, ParsedPrecincts, Precinct, Problem, SeparatingColumns,
+    NightTemplate, ParsedPrecincts, Precinct, Problem,
 };
 use crate::table::{
     GuessedColumns, describe_columns, problems_error, read_list, with_tabs_as_counties,
@@ -237,7 +237,7 @@ impl PrecinctFile<'_> {
         let separations = election::separating_columns(&self.table, &self.columns, precincts);
         let separation_advice = separations
             .iter()
-            .find_map(|it| Some((self.separation_advice(it, join)?, it.is_certain)));
+            .find_map(|it| Some((self.separation_advice(&it.choice, join)?, it.is_certain)));
         let first_line = match separation_advice {
             Some((line, true)) => return Some(line),
             uncertain => uncertain.map(|(line, _)| line),
@@ -267,16 +267,14 @@ impl PrecinctFile<'_> {
 
     fn separation_advice(
         &self,
-        separation: &SeparatingColumns,
+        choice: &ColumnChoice,
         requested_join: Option<JoinRows>,
     ) -> Option<String> {
-        let kind = separation.kind;
-        let header = &separation.column_names;
-        let choice = ColumnChoice::new(kind, header);
+        let ColumnChoice { kind, header } = choice;
         // The precincts that are now apart may still have several lines each.
         let (roster, join) = [requested_join, Some(JoinRows::Once), Some(JoinRows::Add)]
             .into_iter()
-            .find_map(|join| Some((self.roster(Some(&choice), join)?, join)))?;
+            .find_map(|join| Some((self.roster(Some(choice), join)?, join)))?;
         let join = join.filter(|_| join != requested_join);
         let join = join.map_or_default(|mode| format!(" --join-rows {mode}"));
         Some(format!(

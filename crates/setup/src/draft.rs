@@ -158,7 +158,8 @@ pub(super) fn build_draft(
         roster: counted_file(parts.roster.unit_count(), &roster),
         rules_hash: hash(&rules),
     };
-    let [receipt_policy, final_policy] = set_policy_hashes(&mut manifest);
+    set_policy_hashes(&mut manifest);
+    let [receipt_policy, final_policy] = policy_files(&manifest);
     let files = Files {
         roster,
         rules,
@@ -169,15 +170,17 @@ pub(super) fn build_draft(
     Draft { manifest, files }
 }
 
-/// Names the policies that follow from a version's keys, and returns their files: receipt level, final level.
-pub(super) fn set_policy_hashes(content: &mut Manifest) -> [String; 2] {
-    let policies = [
-        Policy::of_receipt_level(content).to_string(),
-        Policy::final_policy_file(content),
-    ];
-    [content.receipt_policy_hash, content.final_policy_hash] =
-        policies.each_ref().map(|file| hash(file));
-    policies
+/// The policies that follow from a version's keys: receipt level, final level.
+pub fn policy_files(manifest: &Manifest) -> [String; 2] {
+    [
+        Policy::of_receipt_level(manifest).to_string(),
+        Policy::final_policy_file(manifest),
+    ]
+}
+
+pub(super) fn set_policy_hashes(manifest: &mut Manifest) {
+    [manifest.receipt_policy_hash, manifest.final_policy_hash] =
+        policy_files(manifest).map(|file| hash(&file));
 }
 
 /// Checks the manifest by its own rules, as every node and verifier does.
@@ -220,16 +223,11 @@ fn check_succession(before: &Manifest, content: &Manifest) -> Result<(), Error> 
     if before.origin != content.origin {
         return bad_manifest("only a recovery changes the origin");
     }
-    for old in before.nodes.iter().chain(&before.spares) {
-        let mut lines = content.nodes.iter().chain(&content.spares);
-        let reused_node =
-            lines.find(|new| (new.ordinal == old.ordinal || new.id == old.id) && *new != old);
-        if let Some(new) = reused_node {
-            return bad_manifest(&format!(
-                "node {} ({}) was a different node before; ordinals and ids are never used again",
-                new.ordinal, new.id
-            ));
-        }
+    if let Some((_, new)) = content.find_reuse(before) {
+        return bad_manifest(&format!(
+            "node {} ({}) was a different node before; ordinals and ids are never used again",
+            new.ordinal, new.id
+        ));
     }
     Ok(())
 }

@@ -32,7 +32,7 @@ mod successors;
 mod write;
 
 pub use differences::{authority_threshold_text, differences};
-pub use draft::{Draft, Files, ManifestParts, check_files, draft};
+pub use draft::{Draft, Files, ManifestParts, check_files, draft, policy_files};
 pub use error::Error;
 pub use make::{
     KeyedElection, Keys, NamesByRole, NodeKeys, UnitKeys, assemble, make, make_log_key,
@@ -43,7 +43,7 @@ pub use node_process::{find_node_program, is_node_running, node_command};
 pub use plan::{NodePlan, Plan, WitnessPlan};
 pub use promote::{person_names, shared_with_rehearsal};
 pub use recover::practice::{PracticeNodes, run_recovery_nodes};
-pub use recover::{RecoveryVersion, recovery_version, restored_keys, write_unsigned};
+pub use recover::{recovery_version, restored_keys, write_unsigned};
 pub use sample_roster::small_roster;
 pub use successors::{Successor, successors};
 pub use write::{

@@ -57,7 +57,7 @@ pub fn shared_with_rehearsal(rehearsal: &[Version], live: &KeyedElection) -> Vec
 /// The bytes of each public key of a version, in base64 with its type, and the key's name.
 fn public_keys(manifest: &Manifest, roll: &Roll) -> Vec<(String, String)> {
     let people = manifest.keys.iter().map(|person| person.key.to_string());
-    let machines = manifest.nodes.iter().chain(&manifest.spares);
+    let machines = manifest.nodes_and_spares();
     let machines = machines.flat_map(|node| [node.log_key.to_string(), node.cosigner.to_string()]);
     let chairs = roll.keys().map(|(_, _, vkey)| vkey.to_owned());
     let split = |vkey: String| {

@@ -14,15 +14,7 @@ use receipt::{
 };
 use tlog::{Frontier, Origin, UnixSeconds, leaf_hash, sha256};
 
-use super::draft::set_policy_hashes;
-
-/// A recovering version with the two policy files that follow from its keys.
-#[derive(Debug, Clone)]
-pub struct RecoveryVersion {
-    pub manifest: Manifest,
-    /// Its policy files: receipt level, final level.
-    pub policies: [String; 2],
-}
+use super::draft::{policy_files, set_policy_hashes};
 
 /// Makes the version that continues the log after these leaves.
 ///
@@ -36,7 +28,7 @@ pub fn recovery_version<L: AsRef<[u8]>>(
     nodes: Vec<NodeLine>,
     random: &mut impl Random,
     now: UnixSeconds,
-) -> CliResult<RecoveryVersion> {
+) -> CliResult<Manifest> {
     let refusal = CliError::usage("cannot write a version that continues this log");
     let mut frontier = Frontier::new();
     let mut last_manifest = None;
@@ -86,13 +78,13 @@ pub fn recovery_version<L: AsRef<[u8]>>(
         spares: Vec::new(),
         ..previous
     };
-    let policies = set_policy_hashes(&mut manifest);
-    Ok(RecoveryVersion { manifest, policies })
+    set_policy_hashes(&mut manifest);
+    Ok(manifest)
 }
 
 /// Writes the text of a later version and its two policies into an unfinished folder, for the authority to sign.
-pub fn write_unsigned(folder: &Path, manifest: &Manifest, policies: &[String; 2]) -> CliResult<()> {
-    let [receipt_policy, final_policy] = policies;
+pub fn write_unsigned(folder: &Path, manifest: &Manifest) -> CliResult<()> {
+    let [receipt_policy, final_policy] = policy_files(manifest);
     file_io::write_inside(&folder.join("policy.receipt.txt"), receipt_policy)?;
     file_io::write_inside(&folder.join("policy.final.txt"), final_policy)?;
     file_io::write_inside(&folder.join("manifest.txt"), manifest.text())

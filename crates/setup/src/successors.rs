@@ -18,8 +18,6 @@ pub struct Successor {
     /// The replacements in order, each as `-NODE-by-SPARE`.
     swaps: String,
     pub manifest: Manifest,
-    /// Its policy files: receipt level, final level.
-    pub policies: [String; 2],
 }
 
 impl Successor {
@@ -49,13 +47,12 @@ pub fn successors(
             content.version = previous.version.saturating_add(1);
             content.previous_hash = Some(hash(&previous.text()));
             content.takes_effect = VersionStart::OnceActivated;
-            let policies = set_policy_hashes(&mut content);
+            set_policy_hashes(&mut content);
             check_manifest(&content)?;
             let later_manifests = successors(&content, remaining_depth, random, now)?;
             let first = Successor {
                 swaps: String::new(),
                 manifest: content,
-                policies,
             };
             for mut successor in std::iter::once(first).chain(later_manifests) {
                 successor.swaps = format!("-{}-by-{}{}", old_node.id, spare.id, successor.swaps);

@@ -1,52 +1,10 @@
 //! Errors in tables: the place, the fault and its remedy.
 
-use std::{fmt, io};
+use std::io;
 
 use caucus::{GroupId, MAX_WRITTEN_COUNT};
 use files::printable;
 use files::text::{NotText, is_digits};
-
-#[derive(Debug, Clone, PartialEq, Eq)]
-pub struct Location {
-    /// The file, as the caller has named it.
-    pub file: String,
-    /// Its number in an editor, from 1.
-    pub line: u64,
-    /// The column's name. Empty if the error concerns the whole line.
-    pub field: String,
-}
-
-impl fmt::Display for Location {
-    fn fmt(&self, f: &mut fmt::Formatter<'_>) -> fmt::Result {
-        write!(f, "`{}`, line {}", self.file, self.line)?;
-        if !self.field.is_empty() {
-            write!(f, ", field `{}`", self.field)?;
-        }
-        Ok(())
-    }
-}
-
-/// Skipped lines above the column names, such as a title or the details of an export.
-#[derive(Debug, Clone, PartialEq, Eq)]
-pub struct SkippedLines {
-    /// The file, as the caller has named it.
-    pub file: String,
-    /// The first skipped line, from 1.
-    pub first: u64,
-    pub last: u64,
-}
-
-impl fmt::Display for SkippedLines {
-    fn fmt(&self, f: &mut fmt::Formatter<'_>) -> fmt::Result {
-        let Self { file, first, last } = self;
-        if first == last {
-            write!(f, "`{file}`: skipped line {first}, which is")?;
-        } else {
-            write!(f, "`{file}`: skipped lines {first} to {last}, which are")?;
-        }
-        f.write_str(" above the column names")
-    }
-}
 
 #[derive(Debug, thiserror::Error)]
 pub enum TableError {
@@ -69,7 +27,8 @@ pub enum TableError {
     InvalidElection { what: String },
     #[error("{}; {}", printable::line(&format!("{place}: {field_fault}")), .field_fault.advice())]
     Field {
-        place: Location,
+        /// The file, the line and perhaps the column, in words.
+        place: String,
         field_fault: FieldError,
     },
 }

@@ -7,8 +7,6 @@ pub mod past_results;
 mod sum_label;
 mod table;
 
-pub use error::{
-    ExceededLimit, FieldError, Location, SkippedLines, TableError, WorkbookError, has_exponent,
-};
+pub use error::{ExceededLimit, FieldError, TableError, WorkbookError, has_exponent};
 pub use sum_label::{is_sum_label, is_sum_of_area, is_sum_word};
 pub use table::{HeaderMatch, Row, Table, column_letters, is_table, short_list, table_path};

@@ -34,7 +34,7 @@ use std::path::{Path, PathBuf};
 use crate::TableError;
 pub use audit::{Audit, ExactSdes, FindingSubject, LocatedFinding, MatchRate, ReproducedAwards};
 pub use night_count::{CountSnapshot, NightCount, has_vote_files, is_vote_file};
-pub use published::{BatchTime, PublishedUnit};
+pub use published::PublishedUnit;
 pub use roster_files::RosterFiles;
 pub use series::{Series, Step, snapshot_files};
 pub use sheets::InferredSheets;

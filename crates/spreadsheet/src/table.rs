@@ -26,7 +26,7 @@ use std::path::{Path, PathBuf};
 use caucus::{Delegates, MAX_WRITTEN_COUNT};
 use files::text::{self, DecimalMark, NotText, whole_number_digits};
 
-use crate::error::{FieldError, Location, SkippedLines, TableError, has_exponent};
+use crate::error::{FieldError, TableError, has_exponent};
 pub use header::HeaderMatch;
 use header::{Body, HeaderMatcher, normalize};
 use metadata::MAX_LISTED;
@@ -49,7 +49,8 @@ pub struct Table {
     decimal_mark: DecimalMark,
     /// The lines that ended before the last named column.
     short_lines: Vec<u64>,
-    pub skipped_lines: Option<SkippedLines>,
+    /// The warning about lines above the column names, such as a title or the details of an export.
+    pub skipped_lines: Option<String>,
 }
 
 #[derive(Debug, Clone, Copy)]
@@ -131,10 +132,13 @@ impl Table {
             rows: body.rows,
             decimal_mark: DecimalMark::Point,
             short_lines: Vec::new(),
-            skipped_lines: body.skipped_lines.map(|(first, last)| SkippedLines {
-                file: file.to_owned(),
-                first,
-                last,
+            skipped_lines: body.skipped_lines.map(|(first, last)| {
+                let lines = if first == last {
+                    format!("line {first}, which is")
+                } else {
+                    format!("lines {first} to {last}, which are")
+                };
+                format!("`{file}`: skipped {lines} above the column names")
             }),
         };
         for name in required_columns {
@@ -184,7 +188,7 @@ impl Table {
         source_warnings
             .chain(short_rows)
             .map(|warning| format!("`{}`: {warning}", self.file))
-            .chain(self.skipped_lines.as_ref().map(ToString::to_string))
+            .chain(self.skipped_lines.clone())
     }
 
     /// The name of the workbook's sheet. `None` for a CSV file and for joined sheets.
@@ -256,11 +260,11 @@ impl Table {
         self.column_values(column).any(|cell| !cell.is_empty())
     }
 
+    /// `field` is empty if the error concerns the whole line.
     fn field_error(&self, line: u64, field: &str, field_fault: FieldError) -> TableError {
-        let place = Location {
-            file: self.file.clone(),
-            line,
-            field: field.to_owned(),
+        let place = match field {
+            "" => format!("`{}`, line {line}", self.file),
+            _ => format!("`{}`, line {line}, field `{field}`", self.file),
         };
         TableError::Field { place, field_fault }
     }

@@ -299,11 +299,9 @@ fn errors_and_what_the_press_counted_add_up() {
 #[ignore = "needs the shared data"]
 fn errors_came_late() {
     let audit = audit();
-    let mut batches: BTreeMap<&str, [u32; 2]> = BTreeMap::new();
+    let mut batches: BTreeMap<u64, [u32; 2]> = BTreeMap::new();
     for (unit, published) in &audit.night.published_units {
-        let [units, errors] = batches
-            .entry(published.first_published_at.as_str())
-            .or_default();
+        let [units, errors] = batches.entry(published.first_published_ms).or_default();
         *units += 1;
         let mut codes = audit.codes[unit].iter();
         *errors += u32::from(codes.any(|code| code.severity() == Severity::Error));

@@ -198,11 +198,8 @@ fn the_rules_reproduce_as_many_precincts_as_were_counted() {
         let elects_several = delegates_to_elect(&night.rules, unit, alignments.attendees).get() > 1;
         if elects_several && UNCLEAN.iter().all(|code| !codes.contains(code)) {
             count(&mut clean);
-            if night.published_units[&report.unit]
-                .first_published_at
-                .as_str()
-                < "2020-02-05"
-            {
+            let february_5_ms = 4 * 24 * 3_600_000;
+            if night.published_units[&report.unit].first_published_ms < february_5_ms {
                 count(&mut early);
             }
         }
@@ -254,10 +251,10 @@ fn a_release_makes_files_and_an_order() {
     let unit = UnitId::parse("19153-DM-080").unwrap();
     assert!(night.roster.unit(&unit).is_some());
     assert!(night.reports.is_sorted_by_key(|report| report.arrival_ms));
-    let batches: BTreeSet<&str> = night
+    let batches: BTreeSet<u64> = night
         .published_units
         .values()
-        .map(|published| published.first_published_at.as_str())
+        .map(|published| published.first_published_ms)
         .collect();
     assert_eq!(batches.len(), 10);
     for report in &night.reports {

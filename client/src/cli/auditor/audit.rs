@@ -156,7 +156,7 @@ impl Audit {
         let release = Snapshot::read(&self.release, &roster_files, rules)?;
         let skipped_in_roster = roster_files.skipped_lines.iter();
         for skipped in skipped_in_roster.chain(&release.skipped_lines) {
-            warn(&skipped.to_string());
+            warn(skipped);
         }
         snapshots.push(release);
         Ok((roster_files, Series::of(snapshots)))

@@ -125,7 +125,7 @@ impl ReplayReleases {
         let steps = series.steps.iter();
         let skipped_rows = steps.filter_map(|step| step.snapshot.skipped_lines.as_ref());
         for skipped in roster_files.skipped_lines.iter().chain(skipped_rows) {
-            warn(&skipped.to_string());
+            warn(skipped);
         }
         let (series, skipped_releases) = series.only_with_equivalents();
         for release in skipped_releases {

@@ -187,7 +187,7 @@ impl WriteSuccessors {
         let mut versions = Vec::new();
         for successor in &successors {
             let version_folder = added.path().join(successor.name());
-            setup::write_unsigned(&version_folder, &successor.manifest, &successor.policies)?;
+            setup::write_unsigned(&version_folder, &successor.manifest)?;
             versions.push(successor.name());
         }
         added.finish().map_err(file_io::write_error_for(&folder))?;

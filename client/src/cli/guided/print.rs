@@ -66,7 +66,6 @@ pub(super) fn write_sheets(
             .options("--read-key", read_key)
             .option("--pages", &card_addresses.first_url)
             .options("--readers", &card_addresses.readers_address)
-            .options("--report-telephone", &card_addresses.report_telephone)
             .option("--paper", paper.name())
             .option("--out", folder.path(file))
             .run(output)?;

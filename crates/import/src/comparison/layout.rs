@@ -20,13 +20,6 @@ const EXPORT_LAYOUTS: [([&str; 2], [&str; 3]); 3] = [
 /// The names of a column that completes the name of the row's contest.
 const DISTRICT_NAMES: [&str; 4] = ["district", "district number", "dist", "distrito"];
 
-#[derive(Debug, Default)]
-pub struct LayoutChoices {
-    pub precinct_choices: Vec<ColumnChoice>,
-    /// The sheet's column for figures that have only a candidate's name.
-    pub sheet_column: Option<String>,
-}
-
 #[derive(Debug)]
 pub struct Layout<'a> {
     pub(super) table: &'a Table,
@@ -50,12 +43,14 @@ pub struct Layout<'a> {
 }
 
 impl<'a> Layout<'a> {
-    /// Finds the columns. The error has the cause and the remedy.
+    /// Finds the columns. `sheet_column` is for figures that have only a candidate's name. The error has the cause and
+    /// the remedy.
     pub fn of(
         table: &'a Table,
         headings: &'a Headings,
         rules: &SheetRules,
-        choices: &LayoutChoices,
+        precinct_choices: &[ColumnChoice],
+        sheet_column: Option<&str>,
     ) -> Result<Self, String> {
         let has_heading = |name: &&str| table.header().iter().any(|heading| heading == name);
         let mut layouts = EXPORT_LAYOUTS.iter();
@@ -63,7 +58,7 @@ impl<'a> Layout<'a> {
         let export_columns = export.iter().flat_map(|(_, it)| PLACE_KINDS.iter().zip(it));
         let export_choices = export_columns.map(|(kind, header)| ColumnChoice::new(*kind, header));
         let mut column_choices: Vec<ColumnChoice> = export_choices.collect();
-        column_choices.extend_from_slice(&choices.precinct_choices);
+        column_choices.extend_from_slice(precinct_choices);
         let precinct_columns = guess_precinct_columns(table, headings, &column_choices)?;
         let key_column = precinct_columns.index_of(precinct_columns.key_kind());
         if key_column.is_none() {
@@ -85,7 +80,7 @@ impl<'a> Layout<'a> {
             office_column: None,
             district_column: None,
             breakdown: BreakdownColumns::default(),
-            default_sheet_column: default_sheet_column(headings, rules, choices)?,
+            default_sheet_column: default_sheet_column(headings, rules, sheet_column)?,
             form_has_one_column: rules.form().group_columns().len() == 1,
             is_export: export.is_some(),
             labels: labels(table),
@@ -272,9 +267,9 @@ fn guess_precinct_columns(
 fn default_sheet_column(
     headings: &Headings,
     rules: &SheetRules,
-    choices: &LayoutChoices,
+    sheet_column: Option<&str>,
 ) -> Result<Option<ColumnId>, String> {
-    match (&choices.sheet_column, rules.form().group_columns()) {
+    match (sheet_column, rules.form().group_columns()) {
         (Some(name), _) => match headings.find(name) {
             Some(Heading::Column(id)) => Ok(Some(*id)),
             _ => Err(format!(

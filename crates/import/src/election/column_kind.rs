@@ -10,6 +10,7 @@ const EXTRA_WORDS_PENALTY: usize = 200;
 /// precincts, because other states use the same words for other things.
 const FALLBACK_PRECINCT_HEADINGS: &str = "election district, election district name, election dist, ed, ad ed, ed ad, voting district, \
     voting district name, vtd, vtd name, polling district, reporting unit, reporting unit name, division, ward division, \
+    organizing unit, organizing unit name, organizational unit, party unit, caucus unit, voting unit, bpou, \
     beat, box, voting box, vote center, caucus, caucus name, caucus location";
 const FALLBACK_COUNTY_HEADINGS: &str = "co, cty, cnty, co name, cty name, cnty name, co code, cty code, cnty code, co no, co num, \
     countyfp, county code, county id, fips, census area, independent city, island, boro";

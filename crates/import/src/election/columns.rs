@@ -14,7 +14,7 @@ use super::profile::{ColumnProfile, is_wordlike};
 pub struct ColumnChoice {
     pub(crate) kind: ColumnKind,
     /// Its name in the header; empty if no column has it.
-    header: String,
+    pub(crate) header: String,
 }
 
 /// The indexes of the columns in the header.
@@ -269,6 +269,8 @@ County,Precinct,Precinct Delegates | vote | name=Precinct county=County
 County,Precinct No.,Precinct,Active Voters,Polling place | vote | name=Precinct id=Precinct No. county=County voters=Active Voters
 CNTY,Election District,Voters | vote | name=Election District county=CNTY voters=Voters
 Precinct,Election District,CO | vote | name=Precinct
+#,Organizing Unit,CD | vote | name=Organizing Unit district=CD
+Organizing Unit,Precinct | vote | name=Precinct
 A,B | vote |
 ";
 

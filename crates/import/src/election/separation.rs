@@ -2,12 +2,13 @@
 
 use std::collections::HashMap;
 
+use files::text::joined;
 use spreadsheet::{Row, Table};
 
 use super::column_kind::ColumnKind::{self, County, District, Id, Name};
 use super::joined_rows::DetailColumns;
 use super::profile::ColumnProfile;
-use super::{Columns, Precinct};
+use super::{ColumnChoice, Columns, Precinct};
 
 /// How many columns are tried alone, and how many in pairs. Each try may read the whole list.
 const MAX_SINGLE_COLUMNS: usize = 24;
@@ -21,9 +22,7 @@ const EXCLUDED_WORDS: &str = "chair captain contact first last surname phone ema
 /// A choice of columns under which the precincts differ.
 #[derive(Debug, Clone, PartialEq, Eq)]
 pub struct SeparatingColumns {
-    pub kind: ColumnKind,
-    /// Their names, joined by `+`. Empty if no column should be read as this kind.
-    pub column_names: String,
+    pub choice: ColumnChoice,
     /// Whether the name of a column says that it has the precincts. Then the rows are surely different precincts.
     pub is_certain: bool,
 }
@@ -69,14 +68,10 @@ pub fn separating_columns(
     let choices = sure_choices.chain(more_choices.map(|(kind, indexes)| (kind, indexes, false)));
     let separations = choices.filter_map(|(kind, indexes, is_certain)| {
         let names = indexes.iter().map(|index| Columns::label(table, *index));
-        let header = names.collect::<Vec<_>>().join("+");
+        let choice = ColumnChoice::new(kind, &joined(names, "+"));
         let mut revised_columns = columns.clone();
         revised_columns.set(kind, indexes);
-        separates(&revised_columns).then_some(SeparatingColumns {
-            kind,
-            column_names: header,
-            is_certain,
-        })
+        separates(&revised_columns).then_some(SeparatingColumns { choice, is_certain })
     });
     separations.take(MAX_SEPARATIONS).collect()
 }

@@ -221,7 +221,7 @@ impl Manifest {
         self.nodes.iter().map(|node| &node.log_key).take(count)
     }
 
-    pub(crate) fn nodes_and_spares(&self) -> impl Iterator<Item = &NodeLine> {
+    pub fn nodes_and_spares(&self) -> impl Iterator<Item = &NodeLine> {
         self.nodes.iter().chain(&self.spares)
     }
 

@@ -82,7 +82,7 @@ impl<N: Narrator> Installer<'_, N> {
 
     /// Whether this node has keys, and has not taken part yet.
     fn is_waiting(&self, manifest: &Manifest, id: &str) -> bool {
-        let mut lines = manifest.nodes.iter().chain(&manifest.spares);
+        let mut lines = manifest.nodes_and_spares();
         let mut known_nodes = self.hosting.nodes.iter().chain(&self.hosting.installed);
         !lines.any(|it| it.id.as_str() == id) && !known_nodes.any(|it| it == id)
     }

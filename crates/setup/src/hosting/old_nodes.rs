@@ -74,10 +74,7 @@ impl<N: Narrator> Installer<'_, N> {
 
     /// Fails unless a signed recovery leads to the present nodes. Until then the old ones may have the only log.
     pub(super) fn old_node_ids<'m>(&self, versions: &[&'m Manifest]) -> CliResult<Vec<&'m str>> {
-        let ids = |manifest: &'m Manifest| {
-            let lines = manifest.nodes.iter().chain(&manifest.spares);
-            lines.map(|line| line.id.as_str())
-        };
+        let ids = |manifest: &'m Manifest| manifest.nodes_and_spares().map(|line| line.id.as_str());
         let is_present = |id: &str| self.hosting.nodes.iter().any(|it| it == id);
         let mut recoveries = versions.iter().filter(|it| it.recovered_prefix.is_some());
         let Some(recovery) = recoveries.rfind(|it| ids(it).any(is_present)) else {

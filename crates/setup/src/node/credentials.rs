@@ -6,7 +6,7 @@ use admin::certificate::{self, Chain, ChainError, NodeName, peer_host, peer_uri}
 use cluster_client::{Advise, CliError, CliResult, Exit, Narrator, OrFail, file_io};
 use files::keyfile::{self, KeyFile, Passphrase};
 use files::text::joined;
-use receipt::{Election, NodeId, NodeLine, Version};
+use receipt::{Election, Manifest, NodeId, NodeLine, Version};
 use tlog::UnixSeconds;
 
 use super::etc_folder::NewFile;
@@ -153,7 +153,7 @@ impl<'c> Credentials<'c> {
     /// The node's lines in all manifest versions, the newest first.
     fn manifest_lines(&self) -> impl Iterator<Item = &NodeLine> {
         let manifests = self.election.versions().iter().rev().map(Version::manifest);
-        let lines = manifests.flat_map(|manifest| manifest.nodes.iter().chain(&manifest.spares));
+        let lines = manifests.flat_map(Manifest::nodes_and_spares);
         lines.filter(|line| line.id == *self.id)
     }
 

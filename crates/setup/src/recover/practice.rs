@@ -17,11 +17,13 @@ use receipt::{BundledManifest, Election, Leaf, Manifest, NodeLine};
 use serde::{Deserialize, Serialize};
 use tlog::{Origin, SignedNote, SignerKey, sha256};
 
-use super::{RecoveryVersion, write_unsigned};
+use super::write_unsigned;
 use crate::folder::Folder;
 use crate::hosting::unasked_nodes_warning;
 use crate::node_process::{find_node_program, is_node_running, node_command};
-use crate::{DevCluster, NodeKeys, NodePlan, make_log_key, make_node_keys, write_node};
+use crate::{
+    DevCluster, NodeKeys, NodePlan, make_log_key, make_node_keys, policy_files, write_node,
+};
 
 /// How long the nodes may take to answer on a busy laptop.
 const STARTUP_TIMEOUT: Duration = Duration::from_secs(30);
@@ -50,7 +52,7 @@ impl<'p> PracticeNodes<'p> {
             (addresses.to_vec(), None)
         };
         let manifests = election.versions().iter().map(receipt::Version::manifest);
-        let lines = manifests.flat_map(|manifest| manifest.nodes.iter().chain(&manifest.spares));
+        let lines = manifests.flat_map(Manifest::nodes_and_spares);
         let max_ordinal = lines.map(|line| line.ordinal).max().unwrap_or(0);
         let random = &mut SystemRandom;
         let log_key = make_log_key(origin, random);
@@ -132,14 +134,14 @@ impl<'p> PracticeNodes<'p> {
         &self,
         output_folder: &Path,
         copy: &LogCopy,
-        draft: &RecoveryVersion,
+        manifest: &Manifest,
         authority: &[SignerKey],
     ) -> CliResult<Vec<PathBuf>> {
         // A full disk must show before the folder has its name, because the command cannot run again after that.
         let environment = self.begin_environment(output_folder)?;
         file_io::write_folder(output_folder, Access::Everyone, |temporary_folder| {
-            write_unsigned(temporary_folder, &draft.manifest, &draft.policies)?;
-            write_signed(temporary_folder, copy, draft, authority)?;
+            write_unsigned(temporary_folder, manifest)?;
+            write_signed(temporary_folder, copy, manifest, authority)?;
             self.write_nodes(temporary_folder, &copy.election)
         })?;
         let replaced = environment.map_or(Ok(()), Unfinished::replace);
@@ -244,11 +246,11 @@ fn exported_value<'e>(environment: &'e str, name: &str) -> Option<&'e str> {
 fn write_signed(
     folder: &Path,
     copy: &LogCopy,
-    draft: &RecoveryVersion,
+    manifest: &Manifest,
     authority: &[SignerKey],
 ) -> CliResult<()> {
     const INVALID: &str = "the version is not valid";
-    let text = draft.manifest.text();
+    let text = manifest.text();
     let signatures = authority.iter().map(|key| key.sign(&text)).collect();
     let note = SignedNote::assemble(&text, signatures).or_fail(Exit::Usage, INVALID)?;
     Leaf::parse(&note).or_fail(Exit::Usage, INVALID)?;
@@ -259,8 +261,7 @@ fn write_signed(
         leaf_index: None,
         receipt: None,
     });
-    for file in &draft.policies {
-        let bytes = file.clone().into_bytes();
+    for bytes in policy_files(manifest).map(String::into_bytes) {
         full_bundle.files.insert(sha256(&bytes), bytes);
     }
     let folder = folder.join("bundle");
@@ -293,8 +294,7 @@ pub async fn run_recovery_nodes(
         stopped => Ok(stopped.cloned()),
     };
     // The recovery itself names the nodes that run and do not answer.
-    let Ok(Some(stopped)) = poll_until(&SystemClock::start(), STARTUP_TIMEOUT, find_stopped).await
-    else {
+    let Ok(Some(stopped)) = poll_until(STARTUP_TIMEOUT, find_stopped).await else {
         return Ok(());
     };
     let log = file_io::read_text(&stopped.join("log"))?;

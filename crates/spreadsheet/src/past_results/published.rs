@@ -8,8 +8,8 @@ use crate::{FieldError, has_exponent};
 
 #[derive(Debug, Clone, PartialEq, Eq)]
 pub struct PublishedUnit {
-    /// When the batch that first showed the unit was published.
-    pub first_published_at: BatchTime,
+    /// When the batch that first showed the unit was published, since February 2020 began.
+    pub first_published_ms: u64,
     /// Attendance, if the file has that column. The releases of 2020 do not have it.
     pub attendees: Option<People>,
     /// The figures by group, with every group of the rules.
@@ -61,32 +61,13 @@ pub(crate) fn parse_sde(text: &str) -> Result<RoundedScore, FieldError> {
 
 const FEBRUARY_2020: DateTime = DateTime::constant(2020, 2, 1, 0, 0, 0, 0);
 
-/// The time at which a batch was published, such as `2020-02-06T01:00:19.232032`.
-#[derive(Debug, Clone, PartialEq, Eq, derive_more::Display)]
-#[display("{text}")]
-pub struct BatchTime {
-    text: String,
-    ms: u64,
-}
-
-impl BatchTime {
-    /// Parses a time in February 2020. All releases are from that month.
-    pub fn parse(text: &str) -> Option<Self> {
-        let time = DateTime::strptime("%Y-%m-%dT%H:%M:%S%.f", text).ok()?;
-        let elapsed = time.duration_since(FEBRUARY_2020).as_millis();
-        (time.first_of_month().date() == FEBRUARY_2020.date()).then_some(Self {
-            text: text.to_owned(),
-            ms: elapsed.try_into().ok()?,
-        })
-    }
-
-    pub fn as_str(&self) -> &str {
-        &self.text
-    }
-
-    pub const fn ms_in_february(&self) -> u64 {
-        self.ms
-    }
+/// The milliseconds since February 2020 began, for a time such as `2020-02-06T01:00:19.232032`. All releases are from
+/// that month.
+pub(super) fn parse_batch_time(text: &str) -> Option<u64> {
+    let time = DateTime::strptime("%Y-%m-%dT%H:%M:%S%.f", text).ok()?;
+    let elapsed_ms = time.duration_since(FEBRUARY_2020).as_millis();
+    let is_in_month = time.first_of_month().date() == FEBRUARY_2020.date();
+    u64::try_from(elapsed_ms).ok().filter(|_| is_in_month)
 }
 
 #[cfg(test)]
@@ -116,7 +97,7 @@ mod tests {
 
     #[test]
     fn batch_time_is_milliseconds_of_february() {
-        let ms = |text| BatchTime::parse(text).map(|time| time.ms_in_february());
+        let ms = parse_batch_time;
         assert_eq!(ms("2020-02-01T00:00:00.000000"), Some(0));
         assert_eq!(
             ms("2020-02-06T01:00:19.232032"),

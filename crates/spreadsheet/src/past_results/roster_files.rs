@@ -8,8 +8,8 @@ use caucus::{
     UnitId, UnitKind, parse_name,
 };
 
-use super::BatchTime;
-use crate::{FieldError, Row, SkippedLines, Table, TableError, table_path};
+use super::published::parse_batch_time;
+use crate::{FieldError, Row, Table, TableError, table_path};
 
 const UNIT_COLUMNS: [&str; 9] = [
     "precinct_id",
@@ -36,8 +36,8 @@ pub struct RosterFiles {
     pub roster: Roster,
     /// The units by their ids in the party's feed.
     labels: BTreeMap<String, UnitLabel>,
-    /// The skipped lines above the headers of the two files.
-    pub skipped_lines: Vec<SkippedLines>,
+    /// The warnings about skipped lines above the headers of the two files.
+    pub skipped_lines: Vec<String>,
 }
 
 #[derive(Debug, Clone, PartialEq, Eq)]
@@ -47,7 +47,7 @@ pub(crate) struct UnitLabel {
     pub(crate) county: String,
     pub(crate) code: String,
     /// When the batch that first showed the unit was published.
-    pub(crate) first_published_at: BatchTime,
+    pub(crate) first_published_ms: u64,
 }
 
 impl RosterFiles {
@@ -65,9 +65,9 @@ impl RosterFiles {
                 unit: unit.id.clone(),
                 county: row.text("county").to_owned(),
                 code: row.text("code").to_owned(),
-                first_published_at: row.parse(
+                first_published_ms: row.parse(
                     "published_batch_utc",
-                    BatchTime::parse,
+                    parse_batch_time,
                     FieldError::NotATimestamp,
                 )?,
             };

@@ -12,7 +12,7 @@ use files::text::is_digits;
 use super::published::{PublishedUnit, parse_sde};
 use super::roster_files::{RosterFiles, UnitLabel};
 use super::stem_of;
-use crate::{FieldError, Row, SkippedLines, Table, TableError};
+use crate::{FieldError, Row, Table, TableError};
 
 const REQUIRED_COLUMNS: [&str; 6] = [
     "precinct_id",
@@ -41,7 +41,8 @@ pub struct Snapshot {
     /// The units that it shows. All others had not reported.
     pub units: BTreeMap<UnitId, PublishedUnit>,
     pub equivalents: Equivalents,
-    pub skipped_lines: Option<SkippedLines>,
+    /// The warning about skipped lines above the header.
+    pub skipped_lines: Option<String>,
 }
 
 impl Snapshot {
@@ -66,7 +67,7 @@ impl Snapshot {
             let group = find_group(row, rules)?;
             let (published_unit, last_row) = units.entry(label.unit.clone()).or_insert_with(|| {
                 let published_unit = PublishedUnit {
-                    first_published_at: label.first_published_at.clone(),
+                    first_published_ms: label.first_published_ms,
                     attendees,
                     cells: PublishedRow::new(),
                 };
@@ -186,9 +187,8 @@ pub struct Arrival {
 /// one batch are sorted by id and a millisecond apart.
 pub fn arrivals(snapshot: &Snapshot) -> Vec<Arrival> {
     let units = snapshot.units.iter();
-    let mut order: Vec<(u64, &UnitId)> = units
-        .map(|(id, it)| (it.first_published_at.ms_in_february(), id))
-        .collect();
+    let mut order: Vec<(u64, &UnitId)> =
+        units.map(|(id, it)| (it.first_published_ms, id)).collect();
     order.sort();
     let start = order.first().map_or(0, |(first_ms, _)| *first_ms);
     let arrival = |(position, (batch_ms, unit)): (u64, (u64, &UnitId))| Arrival {

@@ -20,10 +20,10 @@ fn save_and_read(name: &str, bytes: &[u8]) -> (Units, Option<String>) {
     let snapshot = Snapshot::read(&file, &roster_files, &rules());
     let describe = |error| format!("{error}\n{}", String::from_utf8_lossy(bytes));
     let snapshot = snapshot.map_err(describe).unwrap();
-    let skipped = snapshot
-        .skipped_lines
-        .map(|skipped| (skipped.first, skipped.last));
-    let skipped = skipped.map(|(first, last)| format!("{first}-{last}"));
+    let skipped = snapshot.skipped_lines.map(|warning| {
+        let (_, rest) = warning.split_once("`: skipped ").unwrap();
+        rest.split_once(", which").unwrap().0.to_owned()
+    });
     (snapshot.units, skipped)
 }
 
@@ -78,9 +78,12 @@ fn every_program_s_table_has_the_same_cells() {
 fn a_title_above_the_header_is_skipped_and_said() {
     let (expected, _) = save_and_read("02_second.csv", SNAPSHOT_2.as_bytes());
     for (title, lines) in [
-        ("Results,,,,,,\n,,,,,,\n", "1-1"),
-        ("Caucus results\nas of 4 February, 17:00\n\n", "1-2"),
-        ("Unit,,,,Figures,,\n", "1-1"),
+        ("Results,,,,,,\n,,,,,,\n", "line 1"),
+        (
+            "Caucus results\nas of 4 February, 17:00\n\n",
+            "lines 1 to 2",
+        ),
+        ("Unit,,,,Figures,,\n", "line 1"),
     ] {
         let text = format!("{title}{SNAPSHOT_2}");
         let read = save_and_read("02_second.csv", text.as_bytes());

@@ -89,18 +89,16 @@ impl WriteManifest {
         let origin = self.origin.clone();
         let random = &mut SystemRandom;
         let now = SystemClock::start().unix();
-        let draft = recovery_version(&copy.election, &copy.leaves, origin, lines, random, now)?;
-        let manifest = &draft.manifest;
+        let manifest = &recovery_version(&copy.election, &copy.leaves, origin, lines, random, now)?;
         plan::warn_of_separate_log_keys(manifest);
         file_io::expect_empty(&self.out)?;
         let configs = if let Some(nodes) = &practice {
             block_on(nodes.check_old_nodes(&copy, output))?;
             let key_files = nodes.authority_key_files(manifest);
             let keys = self.passphrases.open_signers(output, &key_files)?;
-            nodes.write(&self.out, &copy, &draft, &keys)?
+            nodes.write(&self.out, &copy, manifest, &keys)?
         } else {
-            let write =
-                |staging_folder: &Path| write_unsigned(staging_folder, manifest, &draft.policies);
+            let write = |staging_folder: &Path| write_unsigned(staging_folder, manifest);
             file_io::write_folder(&self.out, Access::Everyone, write)?;
             Vec::new()
         };

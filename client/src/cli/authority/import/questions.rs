@@ -15,11 +15,8 @@ const MAX_LISTED: usize = 5;
 pub(super) fn template_parser() -> impl TypedValueParser<Value = NightTemplate> {
     let values = NightTemplate::ALL
         .map(|template| PossibleValue::new(template.as_str()).help(template.description()));
-    PossibleValuesParser::new(values).try_map(|name| {
-        let mut templates = NightTemplate::ALL.into_iter();
-        let template = templates.find(|it| it.as_str() == name);
-        template.ok_or("not a kind of night")
-    })
+    PossibleValuesParser::new(values)
+        .try_map(|name| NightTemplate::parse(&name).ok_or("not a kind of night"))
 }
 
 const NIGHT_QUESTION: &str = "What do the precincts report?";
@@ -160,14 +157,10 @@ pub(super) fn show_summary(
         ));
     }
     if !parsed_list.sum_lines.is_empty() {
-        let first_lines = parsed_list.sum_lines.iter().take(MAX_LISTED);
-        let lines = first_lines.map(sum_line_text).joined(", ");
-        let remainder = match parsed_list.sum_lines.len().saturating_sub(MAX_LISTED) {
-            0 => String::new(),
-            remainder => format!(" and {remainder} more"),
-        };
+        let lines: Vec<String> = parsed_list.sum_lines.iter().map(sum_line_text).collect();
+        let lines = spreadsheet::short_list(&lines, MAX_LISTED);
         output.say(&format!(
-            "left out, because they are sums of other lines: {lines}{remainder}"
+            "left out, because they are sums of other lines: {lines}"
         ));
     }
     warn_of_unclear_lines(output, parsed_list);
