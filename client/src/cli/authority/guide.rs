@@ -1,15 +1,19 @@
 //! `tally election guide`: printed instructions for the night, for chairs or for volunteers at headquarters. The texts
-//! are in `guide/chairs.rs` and `guide/volunteers.rs`.
-
-mod chairs;
-mod volunteers;
+//! are in `guide/`, one file for each sheet:
+//!
+//! ```text
+//! sheet = block *( empty-line block )    ; the first block has the title and the details
+//! block = heading *( label " | " text )
+//! ```
+//!
+//! A text may name one value, as `{election}`. If the election has no such value, the line is left out. The messages
+//! that the chairs' sheets quote must match the chairs' page; a test compares them.
 
 use std::path::PathBuf;
 
 use caucus::Telephone;
 use clap::{Args, ValueEnum};
 use cluster_client::chair;
-use jiff::ZonedDateTime;
 use print::pdf::{self, Guide as GuidePage, GuideSection, banner};
 use serde::Serialize;
 
@@ -62,17 +66,27 @@ enum Audience {
     Volunteers,
 }
 
-struct GuideInputs {
-    election: String,
-    results_url: String,
-    report_url: String,
-    desk_url: String,
-    /// Headquarters' telephone public number, or where to find the secret one.
-    telephone: String,
-    has_embargo: bool,
-    /// The planned end of the embargo, if the election names one.
-    planned_release: Option<ZonedDateTime>,
-    has_contests: bool,
+impl Audience {
+    /// The English and the Spanish sheet.
+    const fn templates(self) -> [&'static str; 2] {
+        match self {
+            Self::Chairs => [
+                include_str!("guide/chairs.en.txt"),
+                include_str!("guide/chairs.es.txt"),
+            ],
+            Self::Volunteers => [
+                include_str!("guide/volunteers.en.txt"),
+                include_str!("guide/volunteers.es.txt"),
+            ],
+        }
+    }
+
+    fn page_url(self, site_url: &str) -> String {
+        match self {
+            Self::Chairs => chair::page_url(site_url),
+            Self::Volunteers => format!("{site_url}/desk"),
+        }
+    }
 }
 
 #[derive(Serialize)]
@@ -84,51 +98,36 @@ struct GuideJson<'a> {
     file: Option<&'a str>,
 }
 
-const SECOND_URL_NAMES: [&str; 2] = [
-    "If it has not opened after 10 seconds",
-    "Si no se abre en 10 segundos",
-];
-
 impl PrintGuide {
     pub(super) fn run(self, output: Output) -> CliResult {
         let election = trust::open_bundle(&self.trust)?.election;
         let rules = election.latest_version().rules();
         let addresses = self.second_pages.addresses(&self.pages, &election)?;
-        let base_url = addresses.first_url.as_str();
-        let readers_url = self.readers.address();
-        let guide = GuideInputs {
-            election: rules.title().to_owned(),
-            results_url: readers_url.unwrap_or_else(|| base_url.to_owned()),
-            report_url: chair::page_url(base_url),
-            desk_url: format!("{base_url}/desk"),
-            // The number for reports is secret, and a guide is handed around.
-            telephone: match (&self.telephone.report_telephone, rules.telephone()) {
-                (None, Some(public_number)) => public_number.to_string(),
-                (Some(_), _) | (None, None) => {
-                    "number on the card / número en la tarjeta".to_owned()
-                }
-            },
-            has_embargo: rules.has_embargo(),
-            planned_release: rules.planned_release().and_then(time::zoned),
-            has_contests: rules.has_contests(),
+        let page_url = |site_url: &str| self.reader.page_url(site_url);
+        let results_url = self.readers.address();
+        let results_url = results_url.unwrap_or_else(|| addresses.first_url.clone());
+        // The number for reports is secret, and a guide is handed around.
+        let telephone = match (&self.telephone.report_telephone, rules.telephone()) {
+            (None, Some(public_number)) => public_number.as_str(),
+            (Some(_), _) | (None, None) => "number on the card / número en la tarjeta",
         };
-        let mut pages = match self.reader {
-            Audience::Chairs => chairs::pages(&guide),
-            Audience::Volunteers => volunteers::pages(&guide),
+        let release = |pattern: &str| {
+            let planned = time::zoned(rules.planned_release()?)?;
+            Some(planned.strftime(pattern).to_string())
         };
-        let second_url = addresses.second_url.as_deref();
-        let second_url = second_url.map(|url| match self.reader {
-            Audience::Chairs => chair::page_url(url),
-            Audience::Volunteers => format!("{url}/desk"),
-        });
-        for (page, name) in pages.iter_mut().zip(SECOND_URL_NAMES) {
-            page.banner = banner(&election);
-            if let Some(url) = &second_url {
-                let url_index = page.details.iter().position(|(_, it)| it.contains("://"));
-                let index = url_index.map_or(0, |url_index| url_index + 1);
-                page.details.insert(index, (name.to_owned(), url.clone()));
-            }
-        }
+        let values = [
+            ("election", Some(rules.title().to_owned())),
+            ("page", Some(page_url(&addresses.first_url))),
+            ("second_page", addresses.second_url.as_deref().map(page_url)),
+            ("results", Some(results_url)),
+            ("telephone", Some(telephone.to_owned())),
+            ("if_contests", rules.has_contests().then(String::new)),
+            ("if_embargo", rules.has_embargo().then(String::new)),
+            ("release", release("%b %-d, %-I:%M %p (UTC%:z)")),
+            ("release_24h", release("%F, %H:%M (UTC%:z)")),
+        ];
+        let templates = self.reader.templates();
+        let pages = templates.map(|it| fill_sheet(it, banner(&election), &values));
         let pdf = pdf::guides(self.paper.into(), &pages)
             .or_fail(Exit::Failed, "the guide was not drawn")?;
         file_io::write_new(&self.out, &pdf)?;
@@ -142,42 +141,94 @@ impl PrintGuide {
     }
 }
 
-/// Adds the advice about contests and about the embargo to the English and the Spanish sheet, if the election has them.
-fn with_advice(
-    mut pages: [GuidePage; 2],
-    guide: &GuideInputs,
-    contests_advice: [&str; 2],
-    embargo_advice: [&str; 2],
-) -> [GuidePage; 2] {
-    let mut add_row = |names: [&str; 2], texts: [&str; 2]| {
-        for (page, row) in pages.iter_mut().zip(names.into_iter().zip(texts)) {
-            page.details.extend(labelled_rows([row]));
+fn fill_sheet(template: &str, banner: String, values: &[(&str, Option<String>)]) -> GuidePage {
+    let mut blocks = template.split("\n\n").map(|block| {
+        let (heading, lines) = block.split_once('\n').unwrap_or_default();
+        GuideSection {
+            title: heading.to_owned(),
+            items: lines
+                .lines()
+                .filter_map(|it| fill_line(it, values))
+                .collect(),
         }
+    });
+    let head = blocks.next().unwrap_or_default();
+    GuidePage {
+        banner,
+        title: head.title,
+        details: head.items,
+        sections: blocks.collect(),
+    }
+}
+
+/// The label and the text. `None` if the line names a value that the election lacks.
+fn fill_line(line: &str, values: &[(&str, Option<String>)]) -> Option<(String, String)> {
+    let (label, text) = line.split_once(" | ")?;
+    let Some((before, rest)) = text.split_once('{') else {
+        return Some((label.to_owned(), text.to_owned()));
     };
-    if guide.has_contests {
-        add_row(["Contests", "Contiendas"], contests_advice);
+    let (name, after) = rest.split_once('}')?;
+    let (_, value) = values.iter().find(|(it, _)| *it == name)?;
+    let value = value.as_deref()?;
+    Some((label.to_owned(), format!("{before}{value}{after}")))
+}
+
+#[cfg(test)]
+mod tests {
+    use super::*;
+
+    /// A misspelt name or a missing bar would drop a line without an error.
+    #[test]
+    fn fill_sheet_drops_only_lines_without_value() {
+        let names = "election page second_page results telephone if_contests if_embargo release release_24h";
+        let value = |name| (name, Some("{x}".to_owned()));
+        let mut values: Vec<_> = names.split(' ').map(value).collect();
+        for template in [Audience::Chairs, Audience::Volunteers]
+            .into_iter()
+            .flat_map(Audience::templates)
+        {
+            let sheet = fill_sheet(template, String::new(), &values);
+            let section_lines = sheet.sections.iter().map(|it| it.items.len() + 2);
+            assert_eq!(
+                1 + sheet.details.len() + section_lines.sum::<usize>(),
+                template.lines().count()
+            );
+        }
+        let line = "1 | Open {page}/check.";
+        assert_eq!(fill_line(line, &values).unwrap().1, "Open {x}/check.");
+        values[1].1 = None;
+        assert_eq!(fill_line(line, &values), None);
     }
-    if guide.has_embargo {
-        add_row(["Embargo", "Embargo"], embargo_advice);
-        if let Some(time) = &guide.planned_release {
-            let english = &time.strftime("%b %-d, %-I:%M %p (UTC%:z)").to_string();
-            let spanish = &time.strftime("%F, %H:%M (UTC%:z)").to_string();
-            let names = ["Planned release", "Publicación prevista"];
-            add_row(names, [english, spanish]);
+
+    /// Chairs look for the page's exact words on the sheet.
+    #[test]
+    fn the_answers_are_those_of_the_page() {
+        let pages = Audience::Chairs
+            .templates()
+            .map(|it| fill_sheet(it, String::new(), &[]));
+        let sources = [
+            include_str!("../../../web/src/shared/words/report/en.ts"),
+            include_str!("../../../web/src/shared/words/report/es.ts"),
+        ];
+        let headquarters_words = include_str!("../../../web/src/report/headquarters-words.ts");
+        for (sheet, page_source) in pages.iter().zip(sources) {
+            let page_source = [page_source, headquarters_words].concat();
+            let answers = &sheet.sections[2].items;
+            assert_eq!(answers.len(), 6);
+            for (answer, _) in answers {
+                assert!(page_source.contains(&format!("[\"{answer}\"")), "{answer}");
+            }
+            let steps = sheet.sections[1]
+                .items
+                .iter()
+                .chain(&sheet.sections[4].items);
+            let quoted = steps.filter_map(|(_, text)| {
+                let (_, quoted) = text.split_once(['“', '«'])?;
+                quoted.split(['”', '»']).next()
+            });
+            for button in quoted {
+                assert!(page_source.contains(&format!("\"{button}")), "{button}");
+            }
         }
     }
-    pages
-}
-
-fn steps_section<const STEPS: usize>(title: &str, texts: [&str; STEPS]) -> GuideSection {
-    let step = |(number, text): (u8, &str)| (number.to_string(), text.to_owned());
-    GuideSection {
-        title: title.to_owned(),
-        items: (1..).zip(texts).map(step).collect(),
-    }
-}
-
-fn labelled_rows<const FACTS: usize>(facts: [(&str, &str); FACTS]) -> Vec<(String, String)> {
-    let owned_facts = facts.map(|(name, value)| (name.to_owned(), value.to_owned()));
-    owned_facts.into()
 }
