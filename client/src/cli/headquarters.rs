@@ -68,12 +68,12 @@ impl HeadquartersCommand {
     }
 }
 
-/// Reads a request that another person signed with `--sign-only`. Returns its content, its text and the signatures.
+/// Reads a request that another person signed with `--sign-only`. Returns it with the signatures.
 fn read_half_signed<S: Signable>(
     file: &Path,
     election: &Election,
     genesis_of: fn(&S) -> &String,
-) -> CliResult<(S, String, Vec<SignatureLine>)> {
+) -> CliResult<(S, Vec<SignatureLine>)> {
     let invalid_request = || {
         let what = format!("`{}` is not a request of this kind", file.display());
         CliError::usage(what)
@@ -86,7 +86,7 @@ fn read_half_signed<S: Signable>(
     if !is_of_election || text_to_sign(&request) != note.text() {
         return Err(invalid_request());
     }
-    Ok((request, note.text().to_owned(), note.signatures().to_vec()))
+    Ok((request, note.signatures().to_vec()))
 }
 
 /// Asks `question`, then signs the request. Returns nothing if the request is not sent now: in a dry run, or if the
@@ -94,7 +94,7 @@ fn read_half_signed<S: Signable>(
 fn sign_or_save(
     session: &SigningSession,
     question: &str,
-    text: &str,
+    request: &impl Signable,
     earlier_signatures: Vec<SignatureLine>,
     next_command: impl FnOnce(&str) -> String,
 ) -> CliResult<Option<SignedNote>> {
@@ -104,6 +104,7 @@ fn sign_or_save(
         output.say("nothing was signed and nothing was sent");
         return Ok(None);
     }
+    let text = &text_to_sign(request);
     let signatures = [earlier_signatures, session.sign_text(text)?].concat();
     let note =
         SignedNote::assemble(text, signatures).or_fail(Exit::Usage, "this cannot be signed")?;

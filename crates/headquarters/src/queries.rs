@@ -8,12 +8,12 @@ use serde::{Deserialize, Serialize};
 use tlog::{KeyId, KeyName, SignedNote, VerifierKey};
 
 use crate::answer::{CommandError, Refusal};
-use crate::hotline::CallQueue;
+use crate::calls::queue::CallQueue;
 use crate::people::sessions::has_expired;
 use crate::queue::{ItemId, Queue};
 use crate::signed_requests::CallQuestion;
-use crate::state::counts::{EndedItems, PLANNED_CALL_LENGTH};
-use crate::state::item::{Caller, Item};
+use crate::state::counts::EndedItems;
+use crate::state::item::Item;
 use crate::state::person::{Decision, Person, PersonNumber, Role, Session};
 use crate::state::rows::{
     ADMISSION_REQUESTS, CHANGE_COUNT, DELETIONS, Deletions, IMAGES, KnownImage, OWNERS_BY_CARD,
@@ -397,8 +397,8 @@ impl<'a, T: Tables> Headquarters<'a, T> {
         let present = self.rows.present_people()?;
         let queue = CallQueue::of_items(&items, &self.rows.item_counts()?, &present);
         let now = Duration::from_millis(self.rows.now);
-        let wait_behind = queue.chair_wait_by_place(now, PLANNED_CALL_LENGTH);
-        let places: BTreeMap<ItemId, usize> = queue.waiting_calls(Caller::Chair).zip(0..).collect();
+        let wait_behind = queue.chair_wait_by_place(now);
+        let places: BTreeMap<ItemId, usize> = queue.waiting_chairs().zip(0..).collect();
         let calls = items.iter().filter(|item| item.is_chair_call());
         let progress_by_unit = calls.filter_map(|call| {
             let ahead = places.get(&call.id).copied();

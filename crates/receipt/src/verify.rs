@@ -73,6 +73,14 @@ impl ReceiptParts<'_> {
         ]);
         let version = version.unwrap_or_else(|| election.latest_version());
         let manifest_version = version.manifest().version;
+        let recorded = HashOnlyLeaf {
+            leaf_hash: self.leaf_hash,
+            index: self.index,
+            level: signatures.level,
+            cosigners: signatures.signers,
+            manifest_version,
+            lost_in_recovery: self.recovery_that_lost_leaf(election),
+        };
         let verdict = match (worst_failure(&checks), self.entry, parsed_entry.leaf) {
             (Some(reason), ..) if lacks_signatures(reason) && signatures.has_new_nodes => {
                 Verdict::NeedsNewerBundle { manifest_version }
@@ -84,20 +92,10 @@ impl ReceiptParts<'_> {
             (None, Some(entry), Some(leaf)) => Verdict::Recorded(Box::new(Receipt {
                 unverified: self.with_entry(entry),
                 leaf,
-                level: signatures.level,
-                cosigners: signatures.signers,
                 author,
-                manifest_version,
-                lost_in_recovery: self.recovery_that_lost_leaf(election),
+                recorded,
             })),
-            (None, None, _) => Verdict::RecordedHashOnly(Box::new(HashOnlyLeaf {
-                leaf_hash: self.leaf_hash,
-                index: self.index,
-                level: signatures.level,
-                cosigners: signatures.signers,
-                manifest_version,
-                lost_in_recovery: self.recovery_that_lost_leaf(election),
-            })),
+            (None, None, _) => Verdict::RecordedHashOnly(Box::new(recorded)),
             // An entry that gives no leaf and fails no check is of an unknown kind.
             (None, Some(_), None) => Verdict::NeedsNewerBundle { manifest_version },
         };

@@ -7,7 +7,7 @@ use std::time::{Duration, Instant};
 use admin::desks::DeskClient;
 use clap::Args;
 use dialoguer::Input;
-use headquarters::{DeskRequest, Forget as ForgetRequest, parse_signed_text, text_to_sign};
+use headquarters::{DeskRequest, Forget as ForgetRequest};
 use receipt::Election;
 use serde::Serialize;
 use tlog::b64;
@@ -80,21 +80,17 @@ impl Forget {
                 deletion_number => print_status(&session, &desks, deletion_number).await,
             };
         }
-        let (text, signatures) = match self.note {
-            Some(file) => {
-                let (_, text, signatures) =
-                    read_half_signed::<ForgetRequest>(&file, &session.election, |it| &it.genesis)?;
-                (text, signatures)
-            }
-            None => (request_text(deletion_count?, &session.election), Vec::new()),
+        let election = &session.election;
+        let (request, signatures) = match self.note {
+            Some(file) => read_half_signed::<ForgetRequest>(&file, election, |it| &it.genesis)?,
+            None => (next_request(deletion_count?, election), Vec::new()),
         };
         check_preconditions(&session, &desks, signatures.len()).await?;
         if !self.discard_photographs {
             offer_to_save(&session, &desks, self.save_photographs).await?;
         }
         // The request's field `time` is the number of the deletion, not a time of day.
-        let deletion_number =
-            parse_signed_text::<ForgetRequest>(&text).map_or(0, |request| request.time);
+        let deletion_number = request.time;
         warn(if deletion_number > 1 {
             "the data was deleted before; this deletes what came since, and ends the cards made since. \
              --check shows the last deletion instead"
@@ -104,7 +100,8 @@ impl Forget {
         let question = "Permanently delete headquarters' personal data?";
         let next_command =
             |note: &str| format!("tally headquarters forget --note {note} --key FILE");
-        let Some(note) = sign_or_save(&session, question, &text, signatures, next_command)? else {
+        let Some(note) = sign_or_save(&session, question, &request, signatures, next_command)?
+        else {
             return Ok(Exit::Done);
         };
         let request = DeskRequest::Forget {
@@ -241,11 +238,11 @@ async fn count_deletions(desks: &DeskClient) -> CliResult<u64> {
     Ok(deletions.map(|it| it.times).max().unwrap_or_default())
 }
 
-/// The text to sign, with the next number that the nodes expect.
-fn request_text(count: u64, election: &Election) -> String {
-    text_to_sign(&ForgetRequest {
+/// The request with the next number that the nodes expect.
+fn next_request(count: u64, election: &Election) -> ForgetRequest {
+    ForgetRequest {
         election: election.id().to_string(),
         genesis: b64::encode_hash(election.genesis()),
         time: count.saturating_add(1),
-    })
+    }
 }

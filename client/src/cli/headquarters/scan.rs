@@ -5,7 +5,7 @@ use std::path::{Path, PathBuf};
 use admin::desks::{DeskClient, DeskError};
 use caucus::UnitId;
 use clap::{ArgGroup, Args};
-use headquarters::{DeskRequest, ImageInfo, ScanRelease, parse_signed_text, text_to_sign};
+use headquarters::{DeskRequest, ImageInfo, ScanRelease};
 use mailbox::photo;
 use serde::Serialize;
 use tlog::{Hash, SignedNote, b64, sha256};
@@ -69,9 +69,9 @@ impl Scan {
         let info_of = |picture| ImageInfo::of(photo::MEDIA_TYPE, picture);
         let copy_info = picture.as_deref().map(info_of);
         let session = self.signers.open(output).await?;
-        let (text, signatures) = match (&self.note, &self.unit, &self.of) {
+        let (release, signatures) = match (&self.note, &self.unit, &self.of) {
             (Some(file), ..) => {
-                let (release, text, signatures) =
+                let (release, signatures) =
                     read_half_signed::<ScanRelease>(file, &session.election, |it| &it.genesis)?;
                 if release.copy != copy_info {
                     let what = "the signed file names another copy";
@@ -79,17 +79,17 @@ impl Scan {
                     return Err(CliError::usage(what).advise(advice));
                 }
                 output.say(&format!("a copy of the sheet of {}", release.unit));
-                (text, signatures)
+                (release, signatures)
             }
             (None, Some(unit), Some(original_file_or_hash)) => {
                 let unit = &session.unit_id(unit).await?;
                 let release = new_release(&session, unit, original_file_or_hash, copy_info)?;
-                (text_to_sign(&release), Vec::new())
+                (release, Vec::new())
             }
             (None, ..) => return Err(CliError::usage("give the precinct and --of")),
         };
         if let (Some(file), Some(picture)) = (&self.copy, &picture) {
-            refuse_original(file, picture, self.of.as_deref(), &text)?;
+            refuse_original(file, picture, self.of.as_deref(), &release)?;
             save_preview(&session, picture)?;
         }
         let question = if self.take_back {
@@ -98,7 +98,7 @@ impl Scan {
             "Are all names and signatures covered in that file?"
         };
         let next_command = |note: &str| format!("tally scan --note {note} --copy FILE --key FILE");
-        match sign_or_save(&session, question, &text, signatures, next_command)? {
+        match sign_or_save(&session, question, &release, signatures, next_command)? {
             Some(note) => send(output, &desks, &note, picture.as_deref()).await,
             None => Ok(Exit::Done),
         }
@@ -110,11 +110,10 @@ fn refuse_original(
     copy_file: &Path,
     picture: &[u8],
     original_file_or_hash: Option<&str>,
-    text: &str,
+    release: &ScanRelease,
 ) -> CliResult<()> {
     let hash = b64::encode_hash(&sha256(&file_io::read(copy_file)?));
-    let is_same_file =
-        parse_signed_text::<ScanRelease>(text).is_some_and(|release| release.original == hash);
+    let is_same_file = release.original == hash;
     let original = original_file_or_hash.and_then(|file| std::fs::read(file).ok());
     let original = original.and_then(|bytes| photo::upright_jpeg(&bytes).ok());
     if is_same_file || original.is_some_and(|original| photo::look_alike(&original, picture)) {

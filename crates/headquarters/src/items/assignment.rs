@@ -6,7 +6,7 @@ use std::time::Duration;
 use ledger::{Fault, RuleLevel, Tables};
 
 use crate::answer::{CommandError, DeskReply, Refusal};
-use crate::hotline::CallQueue;
+use crate::calls::queue::CallQueue;
 use crate::people::staff::Actor;
 use crate::queue::{ItemId, Queue};
 use crate::state::item::{EndRecord, Ending, Holder, Item, ItemContent};

@@ -1,12 +1,15 @@
 //! Limits for photographs: from one precinct, from one sender, by mail and in total. A person who has one chair's key
 //! or knows the mailbox's address therefore cannot fill the nodes' disks, and mail leaves room for chairs.
 
+use std::collections::BTreeMap;
+
 use ledger::{Fault, Tables};
+use tlog::{Hash, sha256};
 
 use crate::answer::{CommandError, Refusal};
 use crate::command::ImageInfo;
 use crate::state::item::Message;
-use crate::state::rows::{IMAGES, KNOWN_SENDERS, Rows};
+use crate::state::rows::{IMAGES, KNOWN_SENDERS, KnownImage, Rows};
 
 /// For one precinct or one sender. A volunteer may send the sheets of a whole county.
 const SENDER_QUOTA: Usage = Usage {
@@ -31,15 +34,56 @@ const MAIL_PREFIX: &str = "mail ";
 
 /// A number of photographs and their bytes: a quota, or how much of it is used.
 #[derive(Debug, Clone, Copy, Default)]
-pub(crate) struct Usage {
+struct Usage {
     images: usize,
     bytes: u64,
 }
 
 impl Usage {
-    pub(crate) const fn add_image(&mut self, bytes: u64) {
+    const fn add_image(&mut self, bytes: u64) {
         self.images = self.images.saturating_add(1);
         self.bytes = self.bytes.saturating_add(bytes);
+    }
+}
+
+/// What each sender, all mail and all senders have used. A sender is kept as a hash, so that no address outlasts the
+/// deletion of personal data.
+#[derive(Debug, Default)]
+pub(crate) struct QuotaUsage {
+    by_owner: BTreeMap<Hash, Usage>,
+    mail: Usage,
+    total: Usage,
+}
+
+impl QuotaUsage {
+    pub(crate) fn add(&mut self, image: &KnownImage) {
+        let owner = image.from.as_deref().unwrap_or_default();
+        let own = self.by_owner.entry(sha256(owner.as_bytes()));
+        own.or_default().add_image(image.bytes);
+        if is_mailed(owner) {
+            self.mail.add_image(image.bytes);
+        }
+        self.total.add_image(image.bytes);
+    }
+
+    fn check(&self, quota_owner: &str, new_images: &[ImageInfo]) -> Result<(), Refusal> {
+        let own = self.by_owner.get(&sha256(quota_owner.as_bytes()));
+        let exceeds = |quota: Usage, mut usage: Usage| {
+            for image in new_images {
+                usage.add_image(image.bytes);
+            }
+            usage.images > quota.images || usage.bytes > quota.bytes
+        };
+        let why = if exceeds(SENDER_QUOTA, own.copied().unwrap_or_default()) {
+            "headquarters cannot accept more photographs from this sender; ask to be called instead"
+        } else if is_mailed(quota_owner) && exceeds(MAIL_QUOTA, self.mail) {
+            "headquarters cannot accept more photographs by mail; ask to be called instead"
+        } else if exceeds(TOTAL_QUOTA, self.total) {
+            "headquarters cannot accept more photographs; ask to be called instead"
+        } else {
+            return Ok(());
+        };
+        Err(Refusal::malformed(why))
     }
 }
 
@@ -50,29 +94,16 @@ impl<T: Tables> Rows<'_, T> {
         quota_owner: &str,
         new_images: &[ImageInfo],
     ) -> Result<(), CommandError> {
-        let check = |usage| check_usage(usage, quota_owner, new_images);
         // The index may count too many, so only the rows can refuse.
-        let max_usage = self.read_index(|index| index.max_usage(quota_owner))?;
-        if max_usage.is_some_and(|usage| check(usage).is_ok()) {
+        let fits = self.read_index(|index| index.usage.check(quota_owner, new_images).is_ok())?;
+        if fits == Some(true) {
             return Ok(());
         }
-        Ok(check(self.count_usage(quota_owner)?)?)
-    }
-
-    /// What this sender, all mail and all senders have used.
-    fn count_usage(&self, quota_owner: &str) -> Result<[Usage; 3], Fault> {
-        let [mut own, mut mail, mut total] = [Usage::default(); 3];
+        let mut usage = QuotaUsage::default();
         for image in self.all(IMAGES)? {
-            let owner = image.from.as_deref().unwrap_or_default();
-            if owner == quota_owner {
-                own.add_image(image.bytes);
-            }
-            if is_mailed(owner) {
-                mail.add_image(image.bytes);
-            }
-            total.add_image(image.bytes);
+            usage.add(&image);
         }
-        Ok([own, mail, total])
+        Ok(usage.check(quota_owner, new_images)?)
     }
 
     /// Whether an item's sender is known: a chair's page, or an address whose earlier message became a report.
@@ -83,30 +114,7 @@ impl<T: Tables> Rows<'_, T> {
     }
 }
 
-fn check_usage(
-    [own, mail, total]: [Usage; 3],
-    quota_owner: &str,
-    new_images: &[ImageInfo],
-) -> Result<(), Refusal> {
-    let exceeds = |quota: Usage, mut usage: Usage| {
-        for image in new_images {
-            usage.add_image(image.bytes);
-        }
-        usage.images > quota.images || usage.bytes > quota.bytes
-    };
-    let why = if exceeds(SENDER_QUOTA, own) {
-        "headquarters cannot accept more photographs from this sender; ask to be called instead"
-    } else if is_mailed(quota_owner) && exceeds(MAIL_QUOTA, mail) {
-        "headquarters cannot accept more photographs by mail; ask to be called instead"
-    } else if exceeds(TOTAL_QUOTA, total) {
-        "headquarters cannot accept more photographs; ask to be called instead"
-    } else {
-        return Ok(());
-    };
-    Err(Refusal::malformed(why))
-}
-
-pub(crate) fn is_mailed(quota_owner: &str) -> bool {
+fn is_mailed(quota_owner: &str) -> bool {
     quota_owner.starts_with(MAIL_PREFIX)
 }
 

@@ -4,7 +4,7 @@
 //! photographs, but never too few. Readers therefore check what it finds against the rows, and read all rows if there is
 //! no index. Answers are the same with and without it.
 
-use std::collections::{BTreeMap, BTreeSet};
+use std::collections::BTreeSet;
 use std::ops::RangeInclusive;
 use std::sync::{Arc, RwLock};
 
@@ -12,7 +12,7 @@ use ledger::{CachedValue, Changes, Fault, Tables};
 use tlog::{Hash, sha256};
 
 use crate::chairs::messages::{MESSAGES, SentMessage};
-use crate::photos::limits::{Usage, is_mailed};
+use crate::photos::limits::QuotaUsage;
 use crate::state::item::{Item, ItemContent};
 use crate::state::rows::{CHANGE_COUNT, ENDED_ITEMS, IMAGES, KnownImage, OPEN_ITEMS, Rows};
 
@@ -30,9 +30,8 @@ pub(crate) struct Index {
     last_message: u64,
     /// A row is written several times, and counts again only with another size or sender.
     counted_images: BTreeSet<Hash>,
-    usage_by_owner: BTreeMap<Hash, Usage>,
-    mail_usage: Usage,
-    total_usage: Usage,
+    /// The most that can be in use.
+    pub(crate) usage: QuotaUsage,
 }
 
 /// Adds the changes of a command that the log has recorded. `tables` has the state before them. A command that is only
@@ -93,13 +92,6 @@ impl Index {
         self.last_message
     }
 
-    /// The most that this sender, all mail and all senders can have used.
-    pub(crate) fn max_usage(&self, quota_owner: &str) -> [Usage; 3] {
-        let own_usage = self.usage_by_owner.get(&sha256(quota_owner.as_bytes()));
-        let own_usage = own_usage.copied().unwrap_or_default();
-        [own_usage, self.mail_usage, self.total_usage]
-    }
-
     fn covers(&self, change_count: u64) -> bool {
         self.change_counts.contains(&change_count)
     }
@@ -110,9 +102,7 @@ impl Index {
             numbers: BTreeSet::new(),
             last_message: 0,
             counted_images: BTreeSet::new(),
-            usage_by_owner: BTreeMap::new(),
-            mail_usage: Usage::default(),
-            total_usage: Usage::default(),
+            usage: QuotaUsage::default(),
         };
         for item in rows.all(OPEN_ITEMS)?.iter().chain(&rows.all(ENDED_ITEMS)?) {
             index.add_item(item);
@@ -166,14 +156,8 @@ impl Index {
     fn add_image(&mut self, image: &KnownImage) {
         let owner = image.from.as_deref().unwrap_or_default();
         let identity = format!("{} {} {owner}", image.hash, image.bytes);
-        if !self.counted_images.insert(sha256(identity.as_bytes())) {
-            return;
+        if self.counted_images.insert(sha256(identity.as_bytes())) {
+            self.usage.add(image);
         }
-        let own_usage = self.usage_by_owner.entry(sha256(owner.as_bytes()));
-        own_usage.or_default().add_image(image.bytes);
-        if is_mailed(owner) {
-            self.mail_usage.add_image(image.bytes);
-        }
-        self.total_usage.add_image(image.bytes);
     }
 }

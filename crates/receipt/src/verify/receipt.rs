@@ -28,11 +28,8 @@ caucus::words! {
 pub struct Receipt {
     pub(super) unverified: UnverifiedReceipt,
     pub(super) leaf: Leaf,
-    pub(super) level: ReceiptLevel,
-    pub(super) cosigners: Vec<Cosigner>,
     pub(super) author: Author,
-    pub(super) manifest_version: u64,
-    pub(super) lost_in_recovery: Option<RecoveredPrefix>,
+    pub(super) recorded: HashOnlyLeaf,
 }
 
 /// A recorded leaf of which only the hash is known, not the content.
@@ -92,12 +89,12 @@ impl Receipt {
     }
 
     pub const fn level(&self) -> ReceiptLevel {
-        self.level
+        self.recorded.level
     }
 
     /// Nodes by ordinal, then witnesses, each once.
     pub fn cosigners(&self) -> &[Cosigner] {
-        &self.cosigners
+        &self.recorded.cosigners
     }
 
     /// Who signed the report, as far as the bundle shows.
@@ -107,18 +104,22 @@ impl Receipt {
 
     /// The manifest version whose keys and quorum were used.
     pub const fn manifest_version(&self) -> u64 {
-        self.manifest_version
+        self.recorded.manifest_version
     }
 
     /// The recovery that continued this receipt's log without its leaf, if there was one. Then this receipt
     /// proves that the note was lost, and the note must be sent again.
     pub const fn lost_in_recovery(&self) -> Option<&RecoveredPrefix> {
-        self.lost_in_recovery.as_ref()
+        self.recorded.lost_in_recovery.as_ref()
     }
 
     /// The time of the earliest cosignature. The report was in the log by then.
     pub fn first_cosigned_at(&self) -> Option<UnixSeconds> {
-        self.cosigners.iter().map(|signer| signer.time).min()
+        self.recorded
+            .cosigners
+            .iter()
+            .map(|signer| signer.time)
+            .min()
     }
 
     pub fn to_bytes(&self) -> Vec<u8> {
@@ -137,50 +138,34 @@ impl Receipt {
             }
             Author::NotKnown { name: None } => " This bundle does not show who signed it.".into(),
         };
-        format!(
-            "RECORDED{}: {subject} is leaf {} of the log, confirmed by {}, as of manifest {}.{caveat}{}",
-            level_suffix(self.level),
-            self.index(),
-            node_count_text(&self.cosigners),
-            self.manifest_version,
-            lost_notice(self.lost_in_recovery.as_ref()),
-        )
+        self.recorded.describe(&subject, &caveat)
     }
 }
 
 impl HashOnlyLeaf {
     pub(super) fn summary(&self) -> String {
+        let code = ShortCode::of_leaf(&self.leaf_hash);
+        let caveat = " Its content is in the note, which was not given.";
+        self.describe(&format!("a report with the code {code}"), caveat)
+    }
+
+    fn describe(&self, subject: &str, caveat: &str) -> String {
+        let level = match self.level {
+            ReceiptLevel::Receipt => "",
+            ReceiptLevel::Final => ", final",
+        };
+        let cosigners = self.cosigners.iter();
+        let nodes = cosigners.filter(|it| it.kind != CosignerKind::Witness);
+        let nodes = caucus::count_with_noun(nodes.count(), "node");
+        let lost_notice = self.lost_in_recovery.as_ref().map_or_default(|prefix| {
+            format!(
+                " LOST SINCE THEN: the log that continued from `{}` begins with only {} of its leaves. This receipt proves it; send the note again.",
+                prefix.origin, prefix.size
+            )
+        });
         format!(
-            "RECORDED{}: a report with the code {} is leaf {} of the log, confirmed by {}, as of manifest {}. Its content is in the note, which was not given.{}",
-            level_suffix(self.level),
-            ShortCode::of_leaf(&self.leaf_hash),
-            self.index,
-            node_count_text(&self.cosigners),
-            self.manifest_version,
-            lost_notice(self.lost_in_recovery.as_ref()),
+            "RECORDED{level}: {subject} is leaf {} of the log, confirmed by {nodes}, as of manifest {}.{caveat}{lost_notice}",
+            self.index, self.manifest_version,
         )
     }
-}
-
-fn level_suffix(level: ReceiptLevel) -> &'static str {
-    match level {
-        ReceiptLevel::Receipt => "",
-        ReceiptLevel::Final => ", final",
-    }
-}
-
-fn node_count_text(signers: &[Cosigner]) -> String {
-    let nodes = signers
-        .iter()
-        .filter(|signer| signer.kind != CosignerKind::Witness);
-    caucus::count_with_noun(nodes.count(), "node")
-}
-
-fn lost_notice(lost_in_recovery: Option<&RecoveredPrefix>) -> String {
-    lost_in_recovery.map_or_default(|prefix| {
-        format!(
-            " LOST SINCE THEN: the log that continued from `{}` begins with only {} of its leaves. This receipt proves it; send the note again.",
-            prefix.origin, prefix.size
-        )
-    })
 }

@@ -3,21 +3,19 @@
 use std::sync::Arc;
 use std::time::Instant;
 
-use crate::telemetry::{DeskAccess, Lane};
 use axum::body::Bytes;
 use axum::extract::State;
 use axum::http::{Extensions, HeaderMap, StatusCode};
 use headquarters::{
-    CodeLookup, Command, DeskAction, DeskReply, DeskRequest, KeyAssertion, KeyStatus, Person,
-    PersonNumber, Refusal, SecretHash, SecurityKey,
+    AddedKey, CodeLookup, Command, DeskAction, DeskReply, DeskRequest, KeyAssertion, KeyStatus,
+    NewSession, Person, PersonNumber, Refusal, SecretHash, SecurityKey, parse_signed_text,
 };
 use receipt::VoucherCode;
 use serde::Serialize;
 
 use super::desk::{CallerKind, desk_response};
 use super::refusal::refusal_response;
-use super::sign_in::{self, CommandWithSession};
-use super::{access_log, desk_user};
+use super::{access_log, desk_user, sign_in};
 use crate::Core;
 use crate::consensus::read_barrier;
 use crate::front::claim::session_hash;
@@ -25,6 +23,7 @@ use crate::front::problem::Problem;
 use crate::front::response::{self, Reply};
 use crate::front::{Caller, networks};
 use crate::headquarters::work;
+use crate::telemetry::{DeskAccess, Lane};
 
 /// The minimum length of a session: 128 random bits in base64.
 const MIN_SESSION_CHARS: usize = 22;
@@ -51,7 +50,7 @@ pub(crate) async fn act(
     if !is_signed(&request) {
         networks::check(&core.config.desks, &extensions)?;
     }
-    if let DeskRequest::Card { key, card } = &request {
+    if let DeskRequest::Card { key, card } = request {
         return Ok(match sign_in::look_up_card(&core, key, card).await? {
             Some(card) => response::json(&card),
             None => refusal_response(&Refusal::UnknownCard),
@@ -80,7 +79,8 @@ pub(crate) async fn act(
     } else {
         CallerKind::Volunteer
     };
-    let (mut command, session) = to_command(&core, request, session_hash(&headers)).await?;
+    let mut command = to_command(&core, request, &headers).await?;
+    let session = session_of(&command, &headers);
     let caller = Caller::from_extensions(&extensions);
     if let Command::AskAdmission { source, .. } = &mut command {
         // The state limits how many waiting desks one source can have.
@@ -190,12 +190,12 @@ async fn security_keys(
     Ok(keys.collect())
 }
 
-/// The command for the log, with hashes instead of secrets, and the session that it starts or continues.
+/// The command for the log, with hashes instead of secrets.
 async fn to_command(
     core: &Arc<Core>,
     request: DeskRequest,
-    session: Option<SecretHash>,
-) -> Result<CommandWithSession, Problem> {
+    headers: &HeaderMap,
+) -> Result<Command, Problem> {
     Ok(match request {
         DeskRequest::SignIn {
             card,
@@ -204,7 +204,10 @@ async fn to_command(
             station,
         } => pin_sign_in(&card, &pin, &session, station)?,
         DeskRequest::ProvenSignIn { note, card } => sign_in::with_card(core, note, card).await?,
-        DeskRequest::ProvenTouch { text, touch } => sign_in::with_security_key(text, touch)?,
+        DeskRequest::ProvenTouch { text, touch } => {
+            parse_signed_text::<NewSession>(&text).ok_or(Refusal::BadSignature)?;
+            Command::SecurityKeySignIn { text, touch }
+        }
         DeskRequest::Touch {
             number,
             touch,
@@ -212,7 +215,11 @@ async fn to_command(
             station,
         } => {
             check_security_key(core, number, &touch).await?;
-            security_key_sign_in(number, hash_new_session(&session)?, station)
+            Command::VouchedSignIn {
+                person: number,
+                session: hash_new_session(&session)?,
+                station,
+            }
         }
         DeskRequest::Knock {
             session,
@@ -220,24 +227,15 @@ async fn to_command(
             name,
             code,
             key,
-        } => {
-            let hash = hash_new_session(&session)?;
-            let command = Command::AskAdmission {
-                session: hash.clone(),
-                station,
-                name,
-                code,
-                key,
-                source: None,
-            };
-            (command, Some(hash))
-        }
-        DeskRequest::AddKey(new_key) => {
-            let key = core.api.challenges.accept_key(&new_key, Instant::now());
-            let key = key.ok_or_else(security_key_error)?;
-            let credential = serde_json::to_string(&key).unwrap_or_default();
-            session_command(session, DeskAction::AddSecurityKey { credential })?
-        }
+        } => Command::AskAdmission {
+            session: hash_new_session(&session)?,
+            station,
+            name,
+            code,
+            key,
+            source: None,
+        },
+        DeskRequest::AddKey(key) => session_command(headers, add_key_action(core, &key)?)?,
         // Security keys can only be added with [`DeskRequest::AddKey`], because a node must check them first.
         DeskRequest::Act(DeskAction::AddSecurityKey { .. })
         | DeskRequest::Card { .. }
@@ -245,15 +243,43 @@ async fn to_command(
         | DeskRequest::Challenge { .. } => {
             return Err(Problem::invalid("a security key is added by touching it"));
         }
-        DeskRequest::Act(act) => session_command(session, act)?,
-        DeskRequest::ProvenAct { note } => (Command::ProvenAct { note }, session),
-        DeskRequest::Staff { note } => (Command::Staff { note }, None),
-        DeskRequest::RestoreStaff { note, lost } => (Command::RestoreStaff { note, lost }, None),
-        DeskRequest::Forget { note } => (Command::Forget { note }, None),
-        DeskRequest::Scan { note } => (Command::Scan { note }, session),
-        DeskRequest::Chairs { note } => (Command::Chairs { note }, None),
-        DeskRequest::Chair { note } => (Command::Chair { note }, None),
+        DeskRequest::Act(act) => session_command(headers, act)?,
+        DeskRequest::ProvenAct { note } => Command::ProvenAct { note },
+        DeskRequest::Staff { note } => Command::Staff { note },
+        DeskRequest::RestoreStaff { note, lost } => Command::RestoreStaff { note, lost },
+        DeskRequest::Forget { note } => Command::Forget { note },
+        DeskRequest::Scan { note } => Command::Scan { note },
+        DeskRequest::Chairs { note } => Command::Chairs { note },
+        DeskRequest::Chair { note } => Command::Chair { note },
     })
+}
+
+fn add_key_action(core: &Core, new_key: &AddedKey) -> Result<DeskAction, Problem> {
+    let key = core.api.challenges.accept_key(new_key, Instant::now());
+    let key = key.ok_or_else(security_key_error)?;
+    let credential = serde_json::to_string(&key).unwrap_or_default();
+    Ok(DeskAction::AddSecurityKey { credential })
+}
+
+/// The session that a command starts or continues.
+fn session_of(command: &Command, headers: &HeaderMap) -> Option<SecretHash> {
+    match command {
+        Command::SignIn { session, .. }
+        | Command::VouchedSignIn { session, .. }
+        | Command::AskAdmission { session, .. } => Some(session.clone()),
+        Command::ProvenSignIn { .. } | Command::SecurityKeySignIn { .. } => {
+            NewSession::of(command).map(|it| it.session)
+        }
+        Command::Act { .. } | Command::ProvenAct { .. } | Command::Scan { .. } => {
+            session_hash(headers)
+        }
+        Command::Staff { .. }
+        | Command::RestoreStaff { .. }
+        | Command::Forget { .. }
+        | Command::Chairs { .. }
+        | Command::Chair { .. }
+        | Command::ImageStored { .. } => None,
+    }
 }
 
 /// Refuses a sign-in unless one of the person's security keys has answered a challenge.
@@ -274,36 +300,14 @@ async fn check_security_key(
     Err(security_key_error())
 }
 
-/// The command for signing in with a security key that this node has checked.
-fn security_key_sign_in(
-    person: PersonNumber,
-    session: SecretHash,
-    station: String,
-) -> CommandWithSession {
-    let hash = Some(session.clone());
-    let command = Command::VouchedSignIn {
-        person,
-        session,
-        station,
-    };
-    (command, hash)
-}
-
 fn security_key_error() -> Problem {
     let message = "the security key has not answered as it should; try it once more";
     Problem::new(StatusCode::FORBIDDEN, message)
 }
 
-fn session_command(
-    session: Option<SecretHash>,
-    act: DeskAction,
-) -> Result<CommandWithSession, Problem> {
-    let session = session.ok_or(Refusal::SignedOut)?;
-    let command = Command::Act {
-        session: session.clone(),
-        act,
-    };
-    Ok((command, Some(session)))
+fn session_command(headers: &HeaderMap, act: DeskAction) -> Result<Command, Problem> {
+    let session = session_hash(headers).ok_or(Refusal::SignedOut)?;
+    Ok(Command::Act { session, act })
 }
 
 fn hash_new_session(text: &str) -> Result<SecretHash, Problem> {
@@ -313,25 +317,18 @@ fn hash_new_session(text: &str) -> Result<SecretHash, Problem> {
 }
 
 /// The command for signing in with the code of a card and a PIN.
-fn pin_sign_in(
-    card: &str,
-    pin: &str,
-    session: &str,
-    station: String,
-) -> Result<CommandWithSession, Problem> {
+fn pin_sign_in(card: &str, pin: &str, session: &str, station: String) -> Result<Command, Problem> {
     let misread = |error| Problem::invalid(format!("the code of the card was misread: {error}"));
     let card = VoucherCode::parse(card).map_err(misread)?.to_string();
     if pin.len() < MIN_PIN_DIGITS || !pin.bytes().all(|byte| byte.is_ascii_digit()) {
         return Err(Problem::invalid("a PIN has at least four digits"));
     }
-    let session = hash_new_session(session)?;
-    let command = Command::SignIn {
+    Ok(Command::SignIn {
         card: SecretHash::of_card(&card),
         pin: SecretHash::of_pin(&card, pin),
-        session: session.clone(),
+        session: hash_new_session(session)?,
         station,
-    };
-    Ok((command, Some(session)))
+    })
 }
 
 #[cfg(test)]
@@ -342,7 +339,7 @@ mod tests {
     fn no_secret_that_is_typed_goes_into_the_log() {
         let card = VoucherCode::from_bytes([7; 10]).to_string();
         let session = "a random session of a tab";
-        let (command, _) =
+        let command =
             pin_sign_in(&card.to_lowercase(), "5831", session, "desk 4".to_owned()).unwrap();
         let logged = serde_json::to_string(&command).unwrap();
         for secret in [card.as_str(), "5831", "a random session"] {

@@ -4,8 +4,8 @@
 use std::sync::Arc;
 
 use headquarters::{
-    Command, KeyAssertion, NewSession, Person, PersonNumber, Refusal, Role, SecretHash, SignInWith,
-    is_trivial_pin, parse_signed_text,
+    Command, NewSession, PersonNumber, Refusal, Role, SecretHash, SignInWith, is_trivial_pin,
+    parse_signed_text,
 };
 use receipt::VoucherCode;
 use serde::Serialize;
@@ -16,41 +16,26 @@ use crate::consensus::read_barrier;
 use crate::front::problem::Problem;
 use crate::headquarters::work;
 
-/// A command for the log, and the session that it starts or continues.
-pub(super) type CommandWithSession = (Command, Option<SecretHash>);
-
 pub(super) async fn with_card(
     core: &Arc<Core>,
     note: String,
     card: SecretHash,
-) -> Result<CommandWithSession, Problem> {
+) -> Result<Command, Problem> {
     let signed = SignedNote::parse(note.as_bytes());
     let signed = signed.map_err(|error| Problem::invalid(error.to_string()))?;
     let sign_in = parse_signed_text::<NewSession>(signed.text()).ok_or(Refusal::BadSignature)?;
     let SignInWith::Card { key, pin } = sign_in.with else {
         return Err(Problem::invalid("this sign-in names no card"));
     };
-    let session = sign_in.session;
-    let command = if is_card_listed(core, &key).await? {
-        Command::ProvenSignIn { note }
-    } else {
-        Command::SignIn {
-            card,
-            pin,
-            session: session.clone(),
-            station: sign_in.station,
-        }
-    };
-    Ok((command, Some(session)))
-}
-
-pub(super) fn with_security_key(
-    text: String,
-    touch: KeyAssertion,
-) -> Result<CommandWithSession, Problem> {
-    let sign_in = parse_signed_text::<NewSession>(&text).ok_or(Refusal::BadSignature)?;
-    let command = Command::SecurityKeySignIn { text, touch };
-    Ok((command, Some(sign_in.session)))
+    if is_card_listed(core, &key).await? {
+        return Ok(Command::ProvenSignIn { note });
+    }
+    Ok(Command::SignIn {
+        card,
+        pin,
+        session: sign_in.session,
+        station: sign_in.station,
+    })
 }
 
 /// Whether a registrar has listed a card with this key. If not, this node first catches up with the cluster.
@@ -80,10 +65,10 @@ pub(crate) struct KnownCard {
 /// Looks up a card by its public key, or by the hash of its code.
 pub(super) async fn look_up_card(
     core: &Arc<Core>,
-    key: &str,
-    card: &SecretHash,
+    key: String,
+    card: SecretHash,
 ) -> Result<Option<KnownCard>, Problem> {
-    let person = card_holder(core, Some(key), card).await?;
+    let person = work::read(core, move |hq| hq.card_holder(Some(&key), &card)).await?;
     Ok(person.map(|person| KnownCard {
         number: person.number,
         has_pin: person.has_pin(),
@@ -102,18 +87,8 @@ pub(super) async fn is_trivial_first_pin(
         return Ok(false);
     };
     let card = SecretHash::of_card(&code.to_string());
-    let person = card_holder(core, None, &card).await?;
+    let person = work::read(core, move |hq| hq.card_holder(None, &card)).await?;
     Ok(person.is_some_and(|person| {
         person.role != Role::Mailbox && !person.has_pin() && is_trivial_pin(pin, person.number)
     }))
-}
-
-async fn card_holder(
-    core: &Arc<Core>,
-    key: Option<&str>,
-    card: &SecretHash,
-) -> Result<Option<Person>, Problem> {
-    let key = key.map(str::to_owned);
-    let card = card.clone();
-    Ok(work::read(core, move |hq| hq.card_holder(key.as_deref(), &card)).await?)
 }

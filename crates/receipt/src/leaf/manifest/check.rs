@@ -31,16 +31,17 @@ const MIN_KEYS: [(Role, usize); 6] = [
 ];
 
 pub(super) fn validate(manifest: &Manifest, first_key_line: u32) -> Result<(), LineError> {
-    let first_node_line = line_at(first_key_line, manifest.keys.len());
-    let first_witness_line = line_at(first_node_line, manifest.nodes_and_spares().count());
     check_version(manifest)?;
-    let mut used_names = UsedNames::default();
-    check_people(manifest, first_key_line, &mut used_names)?;
-    check_machines(manifest, first_node_line, &mut used_names)?;
-    check_witnesses(manifest, first_witness_line, &mut used_names)?;
+    let mut checker = KeyChecker {
+        line: first_key_line,
+        ..KeyChecker::default()
+    };
+    checker.check_people(manifest)?;
+    checker.check_machines(manifest)?;
+    checker.check_witnesses(manifest)?;
     if manifest.opens_at > manifest.closes_at {
-        let opens = line_at(first_witness_line, manifest.witnesses.len());
-        let line = line_at(opens, 1);
+        // The lines `opens` and `closes` follow the witnesses.
+        let line = line_at(checker.line, 1);
         return Err(LineError::new(line, "it closes before it opens"));
     }
     Ok(())
@@ -72,144 +73,136 @@ fn check_version(manifest: &Manifest) -> Result<(), LineError> {
     Err(LineError::new(VERSION_LINE, what))
 }
 
-fn check_people(
-    manifest: &Manifest,
-    first_line: u32,
-    used_names: &mut UsedNames,
-) -> Result<(), LineError> {
-    let node_prefix = format!("{}/", manifest.origin);
-    for (offset, person) in manifest.keys.iter().enumerate() {
-        let line = line_at(first_line, offset);
-        let name = person.key.name();
-        if name == manifest.origin.key_name() || name.as_str().starts_with(&node_prefix) {
-            return Err(LineError::new(line, "a person's key has a node's name"));
-        }
-        used_names.add_name(line, &person.key)?;
-        used_names.add_key(line, &person.key)?;
-    }
-    let names: BTreeSet<_> = manifest
-        .keys_of(Role::Authority)
-        .map(VerifierKey::name)
-        .collect();
-    let authority_line = first_line.saturating_sub(1);
-    if !manifest.authority.names.iter().eq(names.iter().copied()) {
-        let what = "the names are not those of the keys of role authority";
-        return Err(LineError::new(authority_line, what));
-    }
-    let count = u64::try_from(names.len()).unwrap_or(u64::MAX);
-    if manifest.authority.threshold > count {
-        let what = "the threshold is above the number of names";
-        return Err(LineError::new(authority_line, what));
-    }
-    for (role, min_keys) in MIN_KEYS {
-        if manifest.keys_of(role).count() < min_keys {
-            let what = format!("role {role} needs at least {min_keys} keys");
-            return Err(LineError::new(first_line, what));
-        }
-    }
-    Ok(())
-}
-
-fn check_machines(
-    manifest: &Manifest,
-    first_line: u32,
-    used_names: &mut UsedNames,
-) -> Result<(), LineError> {
-    if manifest.nodes.is_empty() {
-        return Err(LineError::new(first_line, "at least one node"));
-    }
-    // A receipt has one line of the log and may have one of each cosigner. Verifiers read at most
-    // `MAX_SIGNATURES` lines.
-    let nodes = manifest.nodes.len();
-    let witnesses = manifest.witnesses.len();
-    if nodes.saturating_add(witnesses).saturating_add(1) > MAX_SIGNATURES {
-        let what =
-            format!("more nodes and witnesses than a checkpoint has lines ({MAX_SIGNATURES})");
-        return Err(LineError::new(first_line, what));
-    }
-    // A log key that all machines share is one key. If only some machines share a log key, it is a duplicate.
-    if let Some(key) = manifest.log_key() {
-        used_names.add_key(first_line, key)?;
-    }
-    for (offset, node) in manifest.nodes_and_spares().enumerate() {
-        check_machine(manifest, line_at(first_line, offset), node, used_names)?;
-    }
-    Ok(())
-}
-
-fn check_witnesses(
-    manifest: &Manifest,
-    first_line: u32,
-    used_names: &mut UsedNames,
-) -> Result<(), LineError> {
-    let node_prefix = format!("{}/", manifest.origin);
-    for (offset, witness) in manifest.witnesses.iter().enumerate() {
-        let line = line_at(first_line, offset);
-        used_names.add_id(line, &witness.id)?;
-        used_names.add_name(line, &witness.key)?;
-        used_names.add_key(line, &witness.key)?;
-        let name = witness.key.name();
-        if name == manifest.origin.key_name() || name.as_str().starts_with(&node_prefix) {
-            return Err(LineError::new(line, "an outside witness has a node's name"));
-        }
-    }
-    Ok(())
-}
-
-fn check_machine(
-    manifest: &Manifest,
-    line: u32,
-    node: &NodeLine,
-    used_names: &mut UsedNames,
-) -> Result<(), LineError> {
-    if !used_names.ordinals.insert(node.ordinal) {
-        return Err(listed_twice(line, &format!("ordinal {}", node.ordinal)));
-    }
-    used_names.add_id(line, &node.id)?;
-    if node.log_key.name() != manifest.origin.key_name() {
-        let what = format!("the log key must be named `{}`", manifest.origin);
-        return Err(LineError::new(line, what));
-    }
-    let name = format!("{}/{}", manifest.origin, node.id);
-    if node.cosigner.name().as_str() != name {
-        let what = format!("the cosigner key must be named `{name}`");
-        return Err(LineError::new(line, what));
-    }
-    // All log keys have the origin as their name. Only the names of cosigner keys must be unique.
-    used_names.add_name(line, &node.cosigner)?;
-    if manifest.log_key().is_none() {
-        used_names.add_key(line, &node.log_key)?;
-    }
-    used_names.add_key(line, &node.cosigner)
-}
-
-/// The ordinals, ids, names and keys of earlier lines.
+/// Checks the lines that have keys, in their order.
 #[derive(Default)]
-struct UsedNames {
+struct KeyChecker {
+    /// The line that is checked next.
+    line: u32,
+    /// The ordinals, ids, names and keys of earlier lines.
     ordinals: BTreeSet<u64>,
     ids: BTreeSet<String>,
     names: BTreeSet<String>,
     keys: BTreeSet<[u8; 32]>,
 }
 
-impl UsedNames {
-    fn add_id(&mut self, line: u32, id: &NodeId) -> Result<(), LineError> {
-        let is_new = self.ids.insert(id.to_string());
-        is_new.ok_or_else(|| listed_twice(line, &format!("the id `{id}`")))
+impl KeyChecker {
+    fn check_people(&mut self, manifest: &Manifest) -> Result<(), LineError> {
+        let first_line = self.line;
+        for person in &manifest.keys {
+            if has_node_name(manifest, &person.key) {
+                return Err(self.error("a person's key has a node's name"));
+            }
+            self.add_name(&person.key)?;
+            self.add_key(&person.key)?;
+            self.line = line_at(self.line, 1);
+        }
+        let names: BTreeSet<_> = manifest
+            .keys_of(Role::Authority)
+            .map(VerifierKey::name)
+            .collect();
+        let authority_line = first_line.saturating_sub(1);
+        if !manifest.authority.names.iter().eq(names.iter().copied()) {
+            let what = "the names are not those of the keys of role authority";
+            return Err(LineError::new(authority_line, what));
+        }
+        let count = u64::try_from(names.len()).unwrap_or(u64::MAX);
+        if manifest.authority.threshold > count {
+            let what = "the threshold is above the number of names";
+            return Err(LineError::new(authority_line, what));
+        }
+        for (role, min_keys) in MIN_KEYS {
+            if manifest.keys_of(role).count() < min_keys {
+                let what = format!("role {role} needs at least {min_keys} keys");
+                return Err(LineError::new(first_line, what));
+            }
+        }
+        Ok(())
     }
 
-    fn add_name(&mut self, line: u32, key: &VerifierKey) -> Result<(), LineError> {
+    fn check_machines(&mut self, manifest: &Manifest) -> Result<(), LineError> {
+        if manifest.nodes.is_empty() {
+            return Err(self.error("at least one node"));
+        }
+        // A receipt has one line of the log and may have one of each cosigner. Verifiers read at most
+        // `MAX_SIGNATURES` lines.
+        let nodes = manifest.nodes.len();
+        let witnesses = manifest.witnesses.len();
+        if nodes.saturating_add(witnesses).saturating_add(1) > MAX_SIGNATURES {
+            let what =
+                format!("more nodes and witnesses than a checkpoint has lines ({MAX_SIGNATURES})");
+            return Err(self.error(what));
+        }
+        // A log key that all machines share is one key. If only some machines share a log key, it is a duplicate.
+        if let Some(key) = manifest.log_key() {
+            self.add_key(key)?;
+        }
+        for node in manifest.nodes_and_spares() {
+            self.check_machine(manifest, node)?;
+            self.line = line_at(self.line, 1);
+        }
+        Ok(())
+    }
+
+    fn check_machine(&mut self, manifest: &Manifest, node: &NodeLine) -> Result<(), LineError> {
+        if !self.ordinals.insert(node.ordinal) {
+            return Err(self.listed_twice(&format!("ordinal {}", node.ordinal)));
+        }
+        self.add_id(&node.id)?;
+        if node.log_key.name() != manifest.origin.key_name() {
+            return Err(self.error(format!("the log key must be named `{}`", manifest.origin)));
+        }
+        let name = format!("{}/{}", manifest.origin, node.id);
+        if node.cosigner.name().as_str() != name {
+            return Err(self.error(format!("the cosigner key must be named `{name}`")));
+        }
+        // All log keys have the origin as their name. Only the names of cosigner keys must be unique.
+        self.add_name(&node.cosigner)?;
+        if manifest.log_key().is_none() {
+            self.add_key(&node.log_key)?;
+        }
+        self.add_key(&node.cosigner)
+    }
+
+    fn check_witnesses(&mut self, manifest: &Manifest) -> Result<(), LineError> {
+        for witness in &manifest.witnesses {
+            self.add_id(&witness.id)?;
+            self.add_name(&witness.key)?;
+            self.add_key(&witness.key)?;
+            if has_node_name(manifest, &witness.key) {
+                return Err(self.error("an outside witness has a node's name"));
+            }
+            self.line = line_at(self.line, 1);
+        }
+        Ok(())
+    }
+
+    fn add_id(&mut self, id: &NodeId) -> Result<(), LineError> {
+        let is_new = self.ids.insert(id.to_string());
+        is_new.ok_or_else(|| self.listed_twice(&format!("the id `{id}`")))
+    }
+
+    fn add_name(&mut self, key: &VerifierKey) -> Result<(), LineError> {
         let is_new = self.names.insert(key.name().to_string());
-        is_new.ok_or_else(|| listed_twice(line, &format!("the key name `{}`", key.name())))
+        is_new.ok_or_else(|| self.listed_twice(&format!("the key name `{}`", key.name())))
     }
 
     /// Refuses a key that was used before. A key with two roles would count as two signers.
-    fn add_key(&mut self, line: u32, key: &VerifierKey) -> Result<(), LineError> {
+    fn add_key(&mut self, key: &VerifierKey) -> Result<(), LineError> {
         let is_new = self.keys.insert(*key.public_bytes());
-        is_new.ok_or_else(|| listed_twice(line, &format!("the key of `{}`", key.name())))
+        is_new.ok_or_else(|| self.listed_twice(&format!("the key of `{}`", key.name())))
+    }
+
+    fn listed_twice(&self, what: &str) -> LineError {
+        self.error(format!("{what} is listed twice"))
+    }
+
+    fn error(&self, what: impl Into<String>) -> LineError {
+        LineError::new(self.line, what)
     }
 }
 
-fn listed_twice(line: u32, what: &str) -> LineError {
-    LineError::new(line, format!("{what} is listed twice"))
+/// Whether a key is named like the log or like one of its nodes.
+fn has_node_name(manifest: &Manifest, key: &VerifierKey) -> bool {
+    let rest = key.name().as_str().strip_prefix(manifest.origin.as_str());
+    rest.is_some_and(|rest| rest.is_empty() || rest.starts_with('/'))
 }
