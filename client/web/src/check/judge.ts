@@ -106,4 +106,3 @@ async function findSlip(symbols: string): Promise<Judgement | null> {
 
 export const judgeText = (text: string): Promise<Judgement> => judge(utf8(text));
 export const blurred: Judgement = problem("blurred");
-export { openElection };

@@ -8,7 +8,8 @@ import { useRenewal } from "../shared/renewal.ts";
 import { learnNodes } from "../shared/submission/nodes.ts";
 import { showTimesIn } from "../shared/words/language.ts";
 import { Answer, Problem } from "./answer.tsx";
-import { type Judgement, blurred, judge, judgeText, openElection } from "./judge.ts";
+import { openElection } from "./election.ts";
+import { type Judgement, blurred, judge, judgeText } from "./judge.ts";
 import { textOnPhotograph } from "./photograph.ts";
 import { say } from "./words.ts";
 

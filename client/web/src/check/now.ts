@@ -4,7 +4,7 @@ import { latest } from "../../../verifier/src/election.ts";
 import { receiptQuorum } from "../../../verifier/src/manifest.ts";
 import type { components } from "../schema.d.ts";
 import { askAnyNode } from "../shared/anywhere.ts";
-import { get, Refused, type Unit } from "../shared/api.ts";
+import { get, ifRefused, type Unit } from "../shared/api.ts";
 import { embargoIn } from "../shared/embargo.ts";
 import { learnNodes, members, neededOf } from "../shared/submission/nodes.ts";
 import { byMajority, placeAt } from "../shared/submission/place.ts";
@@ -103,20 +103,13 @@ export const countingIn = ({ head, trail, figures_leaf: leaf }: Unit): string | 
 
 async function readUnit(unit: string, leaf: string): Promise<Unit | UnderEmbargo> {
   const path = `/v1/units/${encodeURIComponent(unit)}`;
-  const whole = await get<Unit>(path).catch(nullIf(403));
+  const whole = await get<Unit>(path).catch(ifRefused(403, null));
   if (whole !== null) return whole;
   const [current, receipt] = await Promise.all([
-    get<UnderEmbargo["current"]>(`${path}/head`).catch(nullIf(404)),
+    get<UnderEmbargo["current"]>(`${path}/head`).catch(ifRefused(404, null)),
     askAnyNode(`/v1/receipts/${leaf}`, {}),
   ]);
   const embargo = embargoIn(receipt);
   // Any other answer means that the embargo has just ended, or that the node has failed.
   return embargo !== null || receipt.status === 404 ? { current, index: embargo?.leafIndex ?? null } : get<Unit>(path);
-}
-
-function nullIf(status: number): (error: unknown) => null {
-  return (error) => {
-    if (error instanceof Refused && error.status === status) return null;
-    throw error;
-  };
 }

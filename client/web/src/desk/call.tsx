@@ -125,7 +125,7 @@ function CallSheet({ line, unit }: { line: Line; unit: OpenSheet }) {
   const sheet = sheetOf(rules, shown, unit);
   const ties = reported?.sheet.ties ?? [];
   const changes = before === null ? null : changesOf(rules, before, shown);
-  const warning = warningIn({ rules, cells: shown, sheet: () => sheet }, step !== "figures");
+  const warning = warningIn(rules, shown, sheet, step !== "figures");
   useNext([step, item.matter.call?.phone, changes === null]);
 
   function stepOf() {

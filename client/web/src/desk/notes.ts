@@ -1,10 +1,9 @@
 /** The texts that people at headquarters sign. The head of crate `receipt` defines their format. */
-import { base64 } from "../../../verifier/src/bytes.ts";
 import { hexOf, type SheetOfUnit, type Unit } from "../shared/api.ts";
 import type { Cell, Rules, Sheet } from "../shared/caucus/rules.ts";
-import { bytesOfHex } from "../shared/hex.ts";
+import { base64OfHex } from "../shared/hex.ts";
 import { linesNamed, valueIn } from "../shared/lines.ts";
-import { entryText, headerLines, type Taken, text } from "../shared/report/note.ts";
+import { headerLines, type Taken, text } from "../shared/report/note.ts";
 import type { Place } from "./proof.ts";
 
 export type Figures = Record<string, string>;
@@ -44,11 +43,7 @@ export const evidence = (images: readonly { hash: string; media_type: string; by
 
 /** A report that operators enter for a chair. Two operators sign it. */
 export const reportText = (unit: SheetOfUnit, rules: Rules, sheet: Sheet, taken: Taken): string =>
-  text({ ...unit, rules, sheet, taken }, crypto.getRandomValues(new Uint8Array(16)), Math.floor(Date.now() / 1000));
-
-/** A second entry of a sheet. One operator signs it. */
-export const recordText = (unit: SheetOfUnit, rules: Rules, sheet: Sheet, images: string[]): string =>
-  entryText({ ...unit, rules, sheet }, "photo", images);
+  text({ ...unit, rules, sheet, taken });
 
 /** The text of an act: its type, the header, these lines and its reason. */
 export const reasonedText = (kind: string, place: Place, lines: readonly string[], reason: string): string =>
@@ -100,8 +95,6 @@ export function reviewText(
 /** A reviewer's answer to the dispute with this hash. */
 export const answerText = (place: Place, dispute: string, isUpheld: boolean, reason: string): string =>
   reasonedText("answer", place, [`to ${base64OfHex(dispute)}`, `upheld ${isUpheld ? "yes" : "no"}`], reason);
-
-const base64OfHex = (hash: string): string => base64(bytesOfHex(hash));
 
 /** In the log, a reason is one line of ASCII. Accents are removed, and their letters are kept. */
 export const plain = (reason: string): string =>

@@ -3,6 +3,7 @@ import type { ComponentChildren } from "preact";
 import { useRef, useState } from "preact/hooks";
 import { Button } from "../shared/elements.tsx";
 import { Says } from "../shared/frame.tsx";
+import { entryText } from "../shared/report/note.ts";
 import { type Reported, useReported } from "../shared/report/reported.ts";
 import { time } from "../shared/words/index.ts";
 import { type Album, useAlbumOf } from "./album.ts";
@@ -27,7 +28,7 @@ import { useNext } from "./focus.ts";
 import { focusFigure, Grid } from "./grid.tsx";
 import { signed } from "./keys.ts";
 import { Letter } from "./letter.tsx";
-import { evidence, figuresOf, recordText, reportText } from "./notes.ts";
+import { evidence, figuresOf, reportText } from "./notes.ts";
 import { Pictures } from "./pictures.tsx";
 import { FindPlace } from "./place.tsx";
 import { useOtherPrecincts } from "./printed/codes.tsx";
@@ -205,7 +206,8 @@ function Read({
     const hasNews = !entry.isSent && (await unit.hasNews());
     if (click !== clicks.current) return;
     if (hasNews) return tell(say.notSignedYet);
-    if (step === "attest") return entry.hand(await signed(recordText(unit, rules, entry.sheet(), images), key));
+    if (step === "attest")
+      return entry.hand(await signed(entryText({ ...unit, rules, sheet: entry.sheet() }, "photo", images), key));
     if (item.to_sign !== null) return entry.signToo(item.to_sign, key);
     const seen = await read(await signed(text(), key));
     if (seen !== null)
@@ -219,7 +221,7 @@ function Read({
 
   const open = step === "against reader" ? item.differences : step === "against report" ? fromReport : [];
   const isSigning = step === "attest" || step === "report";
-  const warning = warningIn(entry, step !== "typing");
+  const warning = warningIn(rules, cells, entry.sheet(), step !== "typing");
   const talk =
     step === "against report" && open.length > MOST_MISTYPED ? (
       <div role="group" aria-label={say.differences}>

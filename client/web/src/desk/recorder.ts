@@ -1,7 +1,6 @@
 /** Submits signed notes from a desk to the log. A desk shows "received" only after it has verified the receipt. */
 import { useEffect, useRef } from "preact/hooks";
-import { hex, utf8 } from "../../../verifier/src/bytes.ts";
-import { leafHash } from "../../../verifier/src/merkle.ts";
+import { leafOf } from "../shared/hex.ts";
 import { submit } from "../shared/submission/submit.ts";
 import type { Act, Desk } from "./session.ts";
 import { say } from "./words.ts";
@@ -33,7 +32,7 @@ export function useRecorder(genesis: string, tell: (why: string) => void): Recor
       const delivery = await submit({ note, genesis, printed: null });
       if (sending.current !== own) return null;
       if (delivery.kind !== "not yet") sending.current = null;
-      if (delivery.kind === "received") return { leaf: hex(leafHash(utf8(note))), isRival: delivery.receipt.standing === "rival", isTrial: delivery.receipt.isTrial };
+      if (delivery.kind === "received") return { leaf: leafOf(note), isRival: delivery.receipt.standing === "rival", isTrial: delivery.receipt.isTrial };
       if (delivery.kind === "refused") return { why: delivery.refusal.reason };
       own.isRefused = delivery.refusal !== null;
       tell(delivery.refusal === null ? say.notRecordedYet : `${say.refusedByFew} ${delivery.refusal.reason}`);

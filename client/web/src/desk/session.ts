@@ -128,6 +128,8 @@ export async function read<T>(path: string): Promise<T> {
   return (await asking(path, { headers: { accept: "application/json", authorization: `Bearer ${token() ?? ""}` } })).json() as Promise<T>;
 }
 
+export const sheetNotesOf = (unit: string): Promise<SheetNotes> => read(`/v1/headquarters/sheets/${encodeURIComponent(unit)}`);
+
 /** As `read`, for a file that takes a node some time. */
 export const readFile = async (path: string): Promise<Blob> =>
   (await asking(path, { headers: { authorization: `Bearer ${token() ?? ""}` }, alone: true })).blob();

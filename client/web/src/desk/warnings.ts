@@ -1,10 +1,9 @@
 /** Warnings about figures while a person types them. There is one sentence at a time, and its cells are marked. */
 import { partOfRow } from "../shared/caucus/contests.ts";
 import { type Finding, findings, isError } from "../shared/caucus/findings.ts";
-import type { Cell, Rules } from "../shared/caucus/rules.ts";
+import type { Cell, Rules, Sheet } from "../shared/caucus/rules.ts";
 import { nameInNote } from "../shared/report/note.ts";
 import { sayFinding } from "../shared/words/index.ts";
-import type { Entry } from "./entry.tsx";
 import { type Cells, type Figure, figuresOn, numberIn } from "./figures.ts";
 import { say } from "./words.ts";
 
@@ -17,10 +16,7 @@ export interface Warning {
  * The first contradiction between the figures that were typed so far. `isWhole` is set if the sheet is complete. Until
  * then, unfinished columns are not checked.
  */
-export function warningIn(
-  { rules, cells, sheet }: Pick<Entry, "rules" | "cells" | "sheet">,
-  isWhole = false,
-): Warning | null {
+export function warningIn(rules: Rules, cells: Cells, sheet: Sheet, isWhole: boolean): Warning | null {
   const figures = figuresOn(rules);
   const lastOf = (fits: (figure: Figure) => boolean): number =>
     figures.reduce((last, figure, at) => (fits(figure) ? at : last), -1);
@@ -33,7 +29,7 @@ export function warningIn(
   const isTyped = (cell: Cell): boolean =>
     isRoom(cell) ||
     reached >= lastOf((figure) => figure.cell.column === cell.column && covers(cell.group, figure.cell));
-  const finding = findings(rules, sheet()).find((one) => isError(one) && one.cells.every(isTyped));
+  const finding = findings(rules, sheet).find((one) => isError(one) && one.cells.every(isTyped));
   if (reached < 1 || Object.keys(cells).length === 0 || finding === undefined) return null;
   const marked = finding.cells.filter((cell) => cell.group !== null || isRoom(cell));
   return { sentence: sentenceOf(rules, cells, finding), cells: marked.map((cell) => nameInNote(rules, cell)) };

@@ -8,15 +8,13 @@ import { count, words } from "../shared/words/report/index.ts";
 import { aloud, listed } from "../shared/words/worked.ts";
 import { isOfColumn } from "./causes.ts";
 import { Name } from "./figures.tsx";
-import { Count, Counted, Found, type Room, Sum, saysOf, sheetOf, typedIn } from "./steps.tsx";
+import { Counted, Counts, Found, type Room, Sum, saysOf, sheetOf, typedIn } from "./steps.tsx";
 
 const say = words.report;
 
 interface Props { room: Room; rules: AwardRules }
 
 const read = ({ room, rules }: Props): Alignments => alignmentsOf(room.rules, rules, sheetOf(room));
-
-const cellOf = (column: string, group: string): string => nameOf({ column, group });
 
 /** The question for the final count. It shows how many people a group needs, and which groups had enough at first. */
 export function Final({ room, rules, column }: Props & { column: Column }) {
@@ -37,12 +35,17 @@ export function Delegates({ room, rules }: Props) {
   const [column = ""] = rules.reads.delegates;
   const elect = toElect(rules, sheet);
   const given = award(rules, sheet);
-  const by = given.kind === "settled" ? given.by : given.kind === "tie" ? given.tie.soFar : new Map<string, number>();
   const open = openAward(rules, sheet);
   const sum = [...sheet.rows.values()].reduce((all, row) => all + row.delegates, 0);
   const says = sum === 0 ? [] : saysOf(room, column);
   const name = (group: string): string => rowTitle(room.rules, group);
-  const standing = groups.filter(({ id }) => (sheet.rows.get(id)?.final ?? 0) > 0 || typedIn(draft, cellOf(column, id)) !== "");
+  const standing = groups.filter(({ id }) => (sheet.rows.get(id)?.final ?? 0) > 0 || typedIn(draft, nameOf({ column, group: id })) !== "");
+  const fields = standing.map(({ id }) => ({
+    cell: { column, group: id },
+    label: <Name>{name(id)}</Name>,
+    hint: given.kind === "settled" && <small>{say.byRulesGets(count(given.by.get(id) ?? 0))}</small>,
+    says: says.filter(({ cells }) => cells.some(({ group }) => group === id)),
+  }));
   return (
     <>
       <h1 tabIndex={-1}>{say.delegatesTitle}</h1>
@@ -52,14 +55,7 @@ export function Delegates({ room, rules }: Props) {
         <Game key={prize} tie={draft.ties[prize]} kind={open.tie.kind} groups={open.tie.groups} name={name} byCards={rules.variant === "nevada-2020"}
           settle={(tie) => change((now) => ({ ...now, ties: Array.from({ length: open.tie.prizes }, (_, at) => (at === prize ? tie : now.ties[at] ?? { ...tie, settledFor: "" })) }))} />
       ))}
-      <ul class="groups counted">
-        {standing.map(({ id }) => (
-          <li key={id}>
-            <Count room={room} cell={{ column, group: id }} label={<Name>{name(id)}</Name>} hint={given.kind === "settled" && <small>{say.byRulesGets(count(by.get(id) ?? 0))}</small>}
-              says={says.filter(({ cells }) => cells.some(({ group }) => group === id))} />
-          </li>
-        ))}
-      </ul>
+      <Counts room={room} fields={fields} />
       {isAgainstChance(room.rules, sheetOf(room)) && <Says what="again">{words.againstChance}</Says>}
       <details>
         <summary>{words.workedAward}</summary>

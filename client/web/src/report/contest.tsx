@@ -6,7 +6,8 @@ import { BLANK_HINT } from "../shared/words/method.ts";
 import { words } from "../shared/words/report/index.ts";
 import { firstCause } from "./causes.ts";
 import { Name } from "./figures.tsx";
-import { Count, cellsAsked, Found, HowWon, type Room, type Step, sheetOf, tooLarge, typedIn, Votes } from "./steps.tsx";
+import type { Room, Step } from "./steps.tsx";
+import { Counts, cellsAsked, Found, HowWon, sheetOf, tooLarge, typedIn, Votes } from "./steps.tsx";
 
 const say = words.report;
 
@@ -19,6 +20,10 @@ export function Contest({ room, step }: { room: Room; step: Step & { asks: "cont
     finding.cells.some(({ group }) => group !== null && partOfRow(rules, group) === part);
   const isExplained = tooLarge(rules, sheet, cells).length > 0;
   const found = isBegun && !isExplained ? firstCause(findings(rules, sheet).filter(isOwn)) : [];
+  const singles = ownNumbers(part).map(({ id, name }) => ({
+    cell: { column: id, group: contest.id },
+    label: <Name>{name}</Name>,
+  }));
   return (
     <>
       <h1 tabIndex={-1} class="contest">
@@ -30,15 +35,7 @@ export function Contest({ room, step }: { room: Room; step: Step & { asks: "cont
       {part.form.columns.map((column) => (
         <Rows key={column.id} room={room} part={part} column={column} found={found} />
       ))}
-      {ownNumbers(part).length > 0 && (
-        <ul class="groups counted">
-          {ownNumbers(part).map(({ id, name }) => (
-            <li key={id}>
-              <Count room={room} cell={{ column: id, group: contest.id }} label={<Name>{name}</Name>} />
-            </li>
-          ))}
-        </ul>
-      )}
+      {singles.length > 0 && <Counts room={room} fields={singles} />}
       {part.method.marks > 1 && ownNumbers(part).some(({ id }) => id === "rejected") && <p>{BLANK_HINT}</p>}
       <Found rules={rules} says={found.filter((it) => it.cells.some(({ group }) => group === contest.id))} />
     </>
@@ -52,22 +49,16 @@ function Rows({ room, part, column, found }: { room: Room; part: Rules; column: 
     columns.filter(({ id }) => cells.some((cell) => cell.column === id)).pop();
   const saysOf = (row: string): Finding[] =>
     found.filter((finding) => lastOf(finding) === column && finding.cells.some(({ group }) => group === row));
+  const fields = part.groups.map(({ id, name }) => {
+    const group = wholeGroup(part, id);
+    return { cell: { column: column.id, group }, label: <Name>{name}</Name>, says: saysOf(group) };
+  });
   return (
     <section>
       <h2 class="contest">
         <Name>{column.name}</Name>
       </h2>
-      <ul class="groups counted">
-        {part.groups.map(({ id, name }) => {
-          const group = wholeGroup(part, id);
-          const cell = { column: column.id, group };
-          return (
-            <li key={id}>
-              <Count room={room} cell={cell} label={<Name>{name}</Name>} says={saysOf(group)} />
-            </li>
-          );
-        })}
-      </ul>
+      <Counts room={room} fields={fields} />
     </section>
   );
 }

@@ -1,6 +1,6 @@
 /** A report that operators have entered for this chair, from her call or photograph. */
 import { useContext } from "preact/hooks";
-import { codeOfHex } from "../shared/receipt-code.ts";
+import { codeOfHex } from "../shared/hex.ts";
 import type { Call } from "./call.ts";
 import { CheckLink, DoNotShare } from "./embargo.tsx";
 import { say } from "./headquarters-words.ts";

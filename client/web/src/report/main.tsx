@@ -6,7 +6,7 @@ import { render } from "preact";
 import { useEffect, useState } from "preact/hooks";
 import { fromHash, hex } from "../../../verifier/src/bytes.ts";
 import { fingerprintOf } from "../../../verifier/src/code.ts";
-import { type CardOwner, Refused, type SheetOfUnit, formOf, get } from "../shared/api.ts";
+import { type CardOwner, Refused, type SheetOfUnit, formOf, get, isRefusal, ifRefused } from "../shared/api.ts";
 import { isArchiveHere } from "../shared/archive.ts";
 import { Frame, Says, Unprotected, isUnprotected } from "../shared/frame.tsx";
 import { keepOffline } from "../shared/offline.ts";
@@ -102,7 +102,7 @@ function App() {
       (error: unknown) => {
         void isArchiveHere().then((is) => is && setArchived(true));
         if (error instanceof Refused && error.status === 404) setProblem(say.noSuchUnit);
-        else if (error instanceof Refused && error.status < 500 && error.status !== 429) setProblem(error.message);
+        else if (isRefusal(error)) setProblem(error.message);
         else if (!isAnswered) setProblem(words.noAnswer);
       },
     );
@@ -145,14 +145,9 @@ async function ownerOf({ seed, election }: Typed): Promise<Card | { wrong: strin
   const other = { wrong: say.otherElection(rehearsal) };
   const fingerprint = fingerprintOf(fromHash(genesis) ?? new Uint8Array());
   if (election !== null && !fingerprint.startsWith(election)) return other;
-  try {
-    const { name } = await get<CardOwner>(`/v1/cards/${hex(await publicKey(seed))}`);
-    // The next rehearsal at this address may have the same name and precincts.
-    return { name, seed, election: rehearsal ? fingerprint : null };
-  } catch (error) {
-    if (error instanceof Refused && error.status === 404) return other;
-    throw error;
-  }
+  const owner = await get<CardOwner>(`/v1/cards/${hex(await publicKey(seed))}`).catch(ifRefused(404, null));
+  // The next rehearsal at this address may have the same name and precincts.
+  return owner === null ? other : { name: owner.name, seed, election: rehearsal ? fingerprint : null };
 }
 
 /** The message for groups that are wrong. */

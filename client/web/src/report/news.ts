@@ -1,7 +1,7 @@
 /** Follows a precinct that has reported. One small request tells the whole page when to read the rest again. */
 import { createContext } from "preact";
 import { useEffect, useRef, useState } from "preact/hooks";
-import { ask, get, Refused, type Unit } from "../shared/api.ts";
+import { ask, ifRefused, type Unit, unitAt } from "../shared/api.ts";
 import { useRepeated } from "../shared/repeated.ts";
 
 /** The time between two requests of a visible page. */
@@ -19,14 +19,11 @@ export const NEWS = "tally:news";
 /** All records of the chair's precinct, according to one node. Null until they are known. */
 export const Trace = createContext<Unit | null>(null);
 
-async function stateAt(path: string): Promise<string> {
-  try {
-    return await (await ask(`${path}/head`, { cache: "no-cache" })).text();
-  } catch (error) {
-    if (error instanceof Refused && error.status === 404) return "none";
-    throw error;
-  }
-}
+const stateOf = (unit: string): Promise<string> =>
+  ask(`/v1/units/${encodeURIComponent(unit)}/head`, { cache: "no-cache" }).then(
+    (answer) => answer.text(),
+    ifRefused(404, "none"),
+  );
 
 /** `unit` is null before the first report. A secretary reads no records, so that her entry stays independent. */
 export function useNews(unit: string | null, readsRecords: boolean, on: readonly unknown[] = []): Unit | null {
@@ -34,12 +31,11 @@ export function useNews(unit: string | null, readsRecords: boolean, on: readonly
   const known = useRef({ state: "", traced: "" }).current;
   const look = async (): Promise<void> => {
     if (unit === null || document.hidden) return;
-    const path = `/v1/units/${encodeURIComponent(unit)}`;
-    const state = await stateAt(path);
+    const state = await stateOf(unit);
     if (known.state !== "" && known.state !== state) document.dispatchEvent(new Event(NEWS));
     known.state = state;
     if (!readsRecords || known.traced === state) return;
-    const read = await get<Unit>(path, "no-cache");
+    const read = await unitAt(unit, "no-cache");
     setTrace((last) => (last !== null && last.tree_size > read.tree_size ? last : read));
     known.traced = state;
   };

@@ -120,7 +120,7 @@ function Chair(card: OpenedCard) {
     const content = { ...unit, rules, sheet: sheetOf(room), head: (await headBeside(newest)) ?? head };
     const report =
       (newest === undefined ? sameReport(reported, content, held) : null) ??
-      (await sign(content, held, crypto.getRandomValues(new Uint8Array(16)), signingTime(card)));
+      (await sign(content, held, signingTime(card)));
     add({ ...report, sent: { state: "waiting", isUntried: !navigator.onLine } });
     setCorrected(line.call?.entered?.leaf_hash);
     location.hash = "";

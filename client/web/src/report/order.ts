@@ -4,8 +4,8 @@
  */
 
 import { valueIn } from "../shared/lines.ts";
-import type { Head } from "../shared/report/note.ts";
 import type { Report } from "../shared/report/storage.ts";
+import type { Head } from "../shared/submission/standing.ts";
 
 export const seqOf = (note: string): number => Number(valueIn(note, "seq") ?? 1);
 

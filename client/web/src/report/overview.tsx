@@ -120,7 +120,7 @@ interface OwnProps extends Props {
 
 /** The newest report came from this phone. */
 export function Own(props: OwnProps): JSX.Element {
-  const { card, room, line, isSettled, report, situation, figures, isKept, isCallLater, hasEntered } = props;
+  const { card, room, line, isSettled, report, situation, figures, isCallLater, hasEntered } = props;
   const state = stateOf(report);
   const isReceived = receiptOf(report) !== null;
   if (isCallLater && isReceived) {
@@ -135,23 +135,13 @@ export function Own(props: OwnProps): JSX.Element {
       </>
     );
   }
+  const instead = state === "none" && isSettled ? say.reviewersDecide : null;
+  const mayHaveArrived = state === "sending" || state === "unconfirmed";
   return (
     <>
-      <Outcome
-        report={report}
-        isKept={isKept}
-        instead={state === "none" && isSettled ? say.reviewersDecide : null}
-        situation={situation}
-        isRehearsal={card.unit.rehearsal}
-        room={room}
-      >
+      <Outcome {...props} instead={instead} isRehearsal={card.unit.rehearsal}>
         {!isReceived && (
-          <StillCounts
-            counting={situation.counting}
-            figures={figures}
-            mayHaveArrived={state === "sending" || state === "unconfirmed"}
-            room={room}
-          />
+          <StillCounts counting={situation.counting} figures={figures} mayHaveArrived={mayHaveArrived} room={room} />
         )}
         {["rival", "declined", "replaced"].includes(state) && <Overruled leaf={report.leaf} rules={room.rules} />}
         {isCallOpen(line) && isReceived && <p>{say.sentSinceCall}</p>}

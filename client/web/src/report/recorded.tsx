@@ -1,11 +1,11 @@
 /** The report that counts, if it came from another phone, from her card's other address, or through operators. */
 import type { ComponentChildren, JSX } from "preact";
 import { useRef, useState } from "preact/hooks";
-import { fromBase64, hex, utf8 } from "../../../verifier/src/bytes.ts";
-import { leafHash } from "../../../verifier/src/merkle.ts";
+import { fromBase64, hex } from "../../../verifier/src/bytes.ts";
 import { ask } from "../shared/api.ts";
 import { Calling } from "../shared/calling.tsx";
 import { nameOf } from "../shared/caucus/rules.ts";
+import { leafOf } from "../shared/hex.ts";
 import { signaturesIn } from "../shared/lines.ts";
 import { type Content, figureLines } from "../shared/report/note.ts";
 import { prove } from "../shared/report/prove.ts";
@@ -26,8 +26,6 @@ import { PhotographSection } from "./photograph.tsx";
 import { useReview } from "./review.tsx";
 import type { Room } from "./steps.tsx";
 import { OwnStory, useFate } from "./story.tsx";
-
-const leafOf = (note: string): string => hex(leafHash(utf8(note)));
 
 export function isSignedBy({ name, id }: Held, note: string): boolean {
   const [first, second] = signaturesIn(note);

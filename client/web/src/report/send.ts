@@ -4,9 +4,8 @@
  */
 import { confirmRun } from "../shared/rehearsal.ts";
 import { learnNodes, members, neededOf } from "../shared/submission/nodes.ts";
-import { standingOf } from "../shared/submission/standing.ts";
+import { standingOf, type Head } from "../shared/submission/standing.ts";
 import { submit } from "../shared/submission/submit.ts";
-import type { Head } from "../shared/report/note.ts";
 import { NEWS } from "./news.ts";
 import { areOfOneSeries, asSigned, isBehind, lastLeaf, newestFirst } from "./order.ts";
 import { type Held, type Report, type Sent, type Waiting, checkedLeaves, reports } from "../shared/report/storage.ts";

@@ -1,8 +1,8 @@
 /** The two things that a chair always sees: what counts now, and what she has not sent. */
 import { fromBase64, hex } from "../../../verifier/src/bytes.ts";
 import { type Cell, changedCells, nameOf, type Rules, type Sheet } from "../shared/caucus/rules.ts";
+import { codeOfHex } from "../shared/hex.ts";
 import { valueIn } from "../shared/lines.ts";
-import { codeOfHex } from "../shared/receipt-code.ts";
 import { type Content, figureLines, sheetIn } from "../shared/report/note.ts";
 import { checkedLeaves, type Draft, type Received, type Report } from "../shared/report/storage.ts";
 import type { Standing } from "../shared/submission/standing.ts";

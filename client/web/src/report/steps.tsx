@@ -202,22 +202,25 @@ function twinOf(room: Room, cell: string): string | null {
   return isCountedOnce(room) && cell.endsWith(" first") ? cell.replace(/first$/, "final") : null;
 }
 
-/** A field for one number, with hints and findings below it. */
-export function Count({
-  room,
-  cell: place,
-  label,
-  large,
-  hint,
-  says = [],
-}: {
-  room: Room;
+interface Field {
   cell: Cell;
   label: ComponentChildren;
-  large?: boolean;
   hint?: ComponentChildren;
   says?: readonly Finding[];
-}) {
+}
+
+export const Counts = ({ room, fields }: { room: Room; fields: readonly Field[] }) => (
+  <ul class="groups counted">
+    {fields.map((field) => (
+      <li key={nameOf(field.cell)}>
+        <Count room={room} {...field} />
+      </li>
+    ))}
+  </ul>
+);
+
+/** A field for one number, with hints and findings below it. */
+function Count({ room, cell: place, label, large, hint, says = [] }: Field & { room: Room; large?: boolean }) {
   const { draft, change, rules } = room;
   const id = useId();
   const cell = nameOf(place);
@@ -271,14 +274,8 @@ export function saysOf(room: Room, column: string): Finding[] {
   const { rules } = room;
   const { form } = rules;
   const sheet = sheetOf(room);
-  if (
-    tooLarge(
-      rules,
-      sheet,
-      cellsOf(rules).filter((cell) => cell.column === column),
-    ).length > 0
-  )
-    return [];
+  const cells = cellsOf(rules).filter((cell) => cell.column === column);
+  if (tooLarge(rules, sheet, cells).length > 0) return [];
   const order = [...form.room, ...form.columns].map(({ id }) => id);
   const known = order.slice(0, order.indexOf(column) + 1);
   const early = ["E_empty_row", "E_sde_missing", "E_final_missing", "I_game_of_chance", "W_totals_differ"];
@@ -349,6 +346,12 @@ export function Counted({
       : column.id === "first"
         ? [say.firstTitle, say.firstHint]
         : [say.finalTitle, say.finalHint];
+  const fields = rules.groups.map(({ id, name }) => ({
+    cell: { column: column.id, group: id },
+    label: <Name>{name}</Name>,
+    hint: hintOf?.(id),
+    says: sum === 0 ? [] : says.filter(({ cells }) => cells.some(({ group }) => group === id)),
+  }));
   return (
     <>
       <h1 tabIndex={-1}>{title}</h1>
@@ -361,19 +364,7 @@ export function Counted({
       ) : (
         <Sum part={total(rules, sheet, alignment)} all={total(rules, sheet, reads.attendees)} say={say.counted} />
       )}
-      <ul class="groups counted">
-        {rules.groups.map(({ id, name }) => (
-          <li key={id}>
-            <Count
-              room={room}
-              cell={{ column: column.id, group: id }}
-              label={<Name>{name}</Name>}
-              hint={hintOf?.(id)}
-              says={sum === 0 ? [] : says.filter(({ cells }) => cells.some(({ group }) => group === id))}
-            />
-          </li>
-        ))}
-      </ul>
+      <Counts room={room} fields={fields} />
       {sum > 0 && <Found rules={rules} says={says.filter(isOfColumn)} />}
     </>
   );

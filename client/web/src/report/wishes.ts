@@ -1,6 +1,6 @@
 /** A chair's requests for a call, and her questions. Each is signed once, and sent until headquarters answers. */
 import { useRef, useState } from "preact/hooks";
-import { Refused } from "../shared/api.ts";
+import { isRefusal } from "../shared/api.ts";
 import { kept, useKept } from "../shared/kept.ts";
 import { useRepeated } from "../shared/repeated.ts";
 import type { Held } from "../shared/report/storage.ts";
@@ -90,9 +90,6 @@ export function useWishes(held: Held, place: Place, sent: () => Promise<void>): 
     refusal: isRefusal(failure) ? failure.message : null,
   };
 }
-
-const isRefusal = (error: unknown): error is Refused =>
-  error instanceof Refused && error.status < 500 && error.status !== 429;
 
 const questionIn = (wish: Wish): string | null =>
   typeof wish === "object" && "answer" in wish ? wish.answer.question : null;

@@ -22,6 +22,15 @@ export class Refused extends Error {
   }
 }
 
+/** Whether nodes have refused a request in such a way that another attempt would not help. */
+export const isRefusal = (error: unknown): error is Refused => error instanceof Refused && error.status < 500 && error.status !== 429;
+
+/** A handler for a rejection. It gives `answer` for a refusal with this status, and throws every other error. */
+export const ifRefused = <T>(status: number, answer: T) => (error: unknown): T => {
+  if (error instanceof Refused && error.status === status) return answer;
+  throw error;
+};
+
 /** The text of an error answer. Refusals are JSON with a message and advice; other errors are plain sentences. */
 export function sentenceIn(said: string): string {
   try {
@@ -56,6 +65,9 @@ export async function ask(path: string, asked: Asked): Promise<Response> {
 
 /** Requests JSON. With `no-cache` the browser uses no copy, not even one that is a second old. */
 export const get = async <T>(path: string, cache: RequestCache = "default"): Promise<T> => (await ask(path, { headers: { accept: "application/json" }, cache })).json() as Promise<T>;
+
+/** A precinct with all its records. */
+export const unitAt = (id: string, cache?: RequestCache): Promise<Unit> => get<Unit>(`/v1/units/${encodeURIComponent(id)}`, cache);
 
 /** A precinct's form, with its current report. Only a majority can give an older one than `known`, or another election's. */
 export async function formOf(unit: string, cache: RequestCache = "default", known: SheetOfUnit | null = null): Promise<SheetOfUnit> {

@@ -1,5 +1,5 @@
 /** The nodes' warnings about an act in English. The library `proto::warning` says what each code means. */
-import { counted } from "./counted.ts";
+import { one } from "../../shared/words/forms.ts";
 
 /** The values of a warning, ready to be read. */
 export interface Values {
@@ -51,11 +51,10 @@ export const en = {
     merged_after_report: ({ names }: Values) => `${names} has reported already; its report will stand for both.`,
     no_leader: ({ names }: Values) =>
       `The figures of ${names} cannot be right. Where they decide, the statement will name no leader.`,
-    paper_unchecked: ({ count }: Values) =>
-      `${counted(count, "precinct is", "precincts are")} not confirmed by paper yet.`,
-    unreported: ({ count }: Values) => `${counted(count, "precinct has", "precincts have")} not reported.`,
+    paper_unchecked: ({ count }: Values) => `${one(count, "precinct is", "precincts are")} not confirmed by paper yet.`,
+    unreported: ({ count }: Values) => `${one(count, "precinct has", "precincts have")} not reported.`,
     under_review: ({ count }: Values) =>
-      `${counted(count, "precinct is under review, or a review was requested", "precincts are under review, or a review was requested")}.`,
+      `${one(count, "precinct is under review, or a review was requested", "precincts are under review, or a review was requested")}.`,
     withheld: ({ count }: Values) =>
       `Included, but not published: ${count}. The results page says “Certified” only once it shows them all.`,
     early_reports: ({ count, names }: Values) =>
@@ -74,12 +73,12 @@ export const en = {
     rivals_waiting: ({ count, names }: Values) =>
       `Reports that wait for reviewers and do not count: ${count}. ${names}`,
     decisions_waiting: ({ count }: Values) =>
-      `${counted(count, "decision waits", "decisions wait")} for a second reviewer.`,
-    disputes_open: ({ count }: Values) => `${counted(count, "precinct has", "precincts have")} an unanswered dispute.`,
+      `${one(count, "decision waits", "decisions wait")} for a second reviewer.`,
+    disputes_open: ({ count }: Values) => `${one(count, "precinct has", "precincts have")} an unanswered dispute.`,
     calls_open: ({ count }: Values) =>
-      `${counted(count, "call is open or waits", "calls are open or wait")} for a second operator.`,
+      `${one(count, "call is open or waits", "calls are open or wait")} for a second operator.`,
     photographs_open: ({ count }: Values) =>
-      `${counted(count, "photograph waits", "photographs wait")} for a first or second reader.`,
+      `${one(count, "photograph waits", "photographs wait")} for a first or second reader.`,
     few_keys: ({ names }: Values) => `Fewer than two keys will be left for this role: ${names}.`,
     no_reader: (_: Values) => "No reader will be left, and the backup service needs one under the embargo.",
     other_key_stays: ({ names }: Values) => `Another key stays valid beside the new one: ${names}.`,

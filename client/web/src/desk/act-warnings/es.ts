@@ -1,5 +1,5 @@
 /** The nodes' warnings about an act in Spanish. */
-import { counted } from "./counted.ts";
+import { one } from "../../shared/words/forms.ts";
 import type { en } from "./en.ts";
 
 export const es: typeof en = {
@@ -52,10 +52,10 @@ export const es: typeof en = {
     no_leader: ({ names }) =>
       `Las cifras de ${names} no pueden ser correctas. Donde sean decisivas, el acta no dirá quién va primero.`,
     paper_unchecked: ({ count }) =>
-      `${counted(count, "precinto aún no está confirmado", "precintos aún no están confirmados")} con su papel.`,
-    unreported: ({ count }) => `${counted(count, "precinto no ha", "precintos no han")} reportado.`,
+      `${one(count, "precinto aún no está confirmado", "precintos aún no están confirmados")} con su papel.`,
+    unreported: ({ count }) => `${one(count, "precinto no ha", "precintos no han")} reportado.`,
     under_review: ({ count }) =>
-      `${counted(count, "precinto está en revisión, o se pidió una", "precintos están en revisión, o se pidió una")}.`,
+      `${one(count, "precinto está en revisión, o se pidió una", "precintos están en revisión, o se pidió una")}.`,
     withheld: ({ count }) =>
       `Incluidos, pero sin publicar: ${count}. La página de resultados dice «certificados» solo cuando los muestra todos.`,
     early_reports: ({ count, names }) =>
@@ -72,12 +72,11 @@ export const es: typeof en = {
       `Registros firmados que difieren de las cifras que cuentan y no están resueltos: ${count}. El acta los enumerará. ${names}`,
     ends_certification: () => "Esta clave firmó la certificación, así que los resultados dejan de ser oficiales.",
     rivals_waiting: ({ count, names }) => `Reportes que esperan a los revisores y no cuentan: ${count}. ${names}`,
-    decisions_waiting: ({ count }) => `${counted(count, "decisión espera", "decisiones esperan")} al segundo revisor.`,
-    disputes_open: ({ count }) =>
-      `${counted(count, "precinto tiene", "precintos tienen")} una impugnación sin respuesta.`,
+    decisions_waiting: ({ count }) => `${one(count, "decisión espera", "decisiones esperan")} al segundo revisor.`,
+    disputes_open: ({ count }) => `${one(count, "precinto tiene", "precintos tienen")} una impugnación sin respuesta.`,
     calls_open: ({ count }) =>
-      `${counted(count, "llamada está abierta o espera", "llamadas están abiertas o esperan")} al segundo operador.`,
-    photographs_open: ({ count }) => `${counted(count, "foto espera", "fotos esperan")} su primera o segunda lectura.`,
+      `${one(count, "llamada está abierta o espera", "llamadas están abiertas o esperan")} al segundo operador.`,
+    photographs_open: ({ count }) => `${one(count, "foto espera", "fotos esperan")} su primera o segunda lectura.`,
     few_keys: ({ names }) => `Quedarán menos de dos claves para esta función: ${names}.`,
     no_reader: () => "No quedará ningún lector, y el servicio de copias necesita uno bajo el embargo.",
     other_key_stays: ({ names }) => `Otra clave sigue siendo válida junto a la nueva: ${names}.`,

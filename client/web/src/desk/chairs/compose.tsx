@@ -1,11 +1,12 @@
 /** A message to chairs, signed with the author's key. The chairs' pages verify the signature before they show it. */
-import { useId, useState } from "preact/hooks";
+import { useId } from "preact/hooks";
+import { submitting } from "../../shared/elements.tsx";
 import { Says } from "../../shared/frame.tsx";
 import { textOf } from "../../shared/report/note.ts";
 import type { components } from "../../schema.d.ts";
 import type { AtDesk } from "../current-item.ts";
 import { type SigningKey, signed } from "../keys.ts";
-import { Problem } from "../problem.tsx";
+import { Problem, useAttempt } from "../problem.tsx";
 import type { Desk } from "../session.ts";
 import { useTyped } from "../typed.ts";
 import { say } from "./words.ts";
@@ -23,12 +24,10 @@ export const messageNote = ({ election, genesis, time }: Desk, to: Addressees, t
 export function Compose({ desk, to, label, own, does, sent }: Props) {
   const id = useId();
   const [text, setText] = useTyped(`message ${JSON.stringify(typeof to === "object" && "unit" in to ? to : "many")}`, "");
-  const [isSending, setSending] = useState(false);
-  const [problem, setProblem] = useState<string | null>(null);
+  const { problem, setProblem, isBusy, attempt } = useAttempt();
   const left = LONGEST - new TextEncoder().encode(text.trim()).length;
   if (own === null) return <Says what="again">{say.noKey}</Says>;
   const send = async (): Promise<void> => {
-    setProblem(null);
     const note = await messageNote(desk, to, text, own);
     const after = await does({ tell_chairs: { note } }, setProblem);
     if (after === null) return;
@@ -36,14 +35,14 @@ export function Compose({ desk, to, label, own, does, sent }: Props) {
     sent(after);
   };
   return (
-    <form onSubmit={(event) => { event.preventDefault(); setSending(true); void send().finally(() => setSending(false)); }}>
+    <form onSubmit={submitting(() => attempt(send))}>
       <p>
         <label for={id}>{label}</label>
         <textarea id={id} required rows={4} value={text} onInput={({ currentTarget }) => setText(currentTarget.value)} />
         {left < 200 && <small role="status">{say.left(left)}</small>}
       </p>
       <Problem text={problem} />
-      <button type="submit" disabled={isSending || left < 0 || text.trim() === ""}>{say.send}</button>
+      <button type="submit" disabled={isBusy || left < 0 || text.trim() === ""}>{say.send}</button>
     </form>
   );
 }

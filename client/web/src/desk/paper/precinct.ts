@@ -1,5 +1,5 @@
 /** Reads the precinct of a paper sheet from the nodes, before and after its entry. */
-import { formOf, get, Refused, reasonOf, type SheetOfUnit, type Unit } from "../../shared/api.ts";
+import { formOf, Refused, reasonOf, type SheetOfUnit, type Unit, unitAt } from "../../shared/api.ts";
 import { parseRules, type Rules } from "../../shared/caucus/rules.ts";
 import type { Cells } from "../figures.ts";
 import { pause } from "../recorder.ts";
@@ -19,8 +19,7 @@ export interface Outcome {
 }
 
 export async function readPrecinct(id: string): Promise<Precinct> {
-  const path = `/v1/units/${encodeURIComponent(id)}`;
-  const [place, unit] = await Promise.all([formOf(id, "no-cache"), get<Unit>(path, "no-cache")]);
+  const [place, unit] = await Promise.all([formOf(id, "no-cache"), unitAt(id, "no-cache")]);
   return { place, rules: parseRules(place.rules), unit };
 }
 

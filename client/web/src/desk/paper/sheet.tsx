@@ -110,7 +110,7 @@ function Figures({ entry: { precinct, step, typed, problem, change, check } }: {
   const { cells, asked } = typed;
   const sheet = sheetOf(rules, cells, place);
   const isChecked = step === "signing" || step === "sending";
-  const warning = asked.length > 0 ? null : warningIn({ rules, cells, sheet: () => sheet }, isChecked);
+  const warning = asked.length > 0 ? null : warningIn(rules, cells, sheet, isChecked);
   return (
     <>
       <Grid

@@ -1,6 +1,5 @@
 /** The page of a first signature: what the act concerns, its figures, each point to confirm, and the button. */
 import { useMemo, useRef, useState } from "preact/hooks";
-import { reasonOf } from "../../shared/api.ts";
 import { Button, TextField } from "../../shared/elements.tsx";
 import { Says } from "../../shared/frame.tsx";
 import type { Area } from "../../shared/results/documents.ts";
@@ -9,7 +8,7 @@ import { type Effect, effectOf, leafToName, naming, stopIn, useEffectOf } from "
 import { signed } from "../keys.ts";
 import { plain } from "../notes.ts";
 import { FindPlace } from "../place.tsx";
-import { Problem } from "../problem.tsx";
+import { Problem, useAttempt } from "../problem.tsx";
 import { useReasonCheck } from "../public-reason.tsx";
 import { SignButton } from "../sign-button.tsx";
 import { aboutTrials, OPENING_REASON } from "../trials.tsx";
@@ -33,10 +32,9 @@ export function Choose({ start, publisher }: { start: NewAct; publisher: Publish
     setReason(undefined);
     publisher.leave();
   };
-  const [problem, setProblem] = useState<string | null>(null);
+  const { problem, setProblem, isBusy, attempt } = useAttempt();
   const name = useName(scope ?? { of: "all" }, counties);
   const [liftsHolds, setLiftsHolds] = useState(false);
-  const [isSigning, setSigning] = useState(false);
   const totals = useTotalsReason(kind === "certify");
   // The nodes must see the reason that opens the night, to say what it does.
   const previewed = plain(reason) === OPENING_REASON ? OPENING_REASON : "preview";
@@ -59,7 +57,6 @@ export function Choose({ start, publisher }: { start: NewAct; publisher: Publish
   earliest.effect ??= effect;
   const reasonCheck = useReasonCheck(reason, scope?.of === "unit" ? scope.id : null, does);
   const sign = async (shown: Effect): Promise<void> => {
-    setProblem(null);
     if (own === null) return setProblem(say.notConfirmed);
     if (kind !== "certify" && plain(reason) === "") {
       document.getElementById("why")?.focus();
@@ -70,26 +67,19 @@ export function Choose({ start, publisher }: { start: NewAct; publisher: Publish
     const texts = shown.acts.map((act) =>
       naming(leaf, actText(desk, { kind, scope: scopeIn(act.scope) }, kind === "certify" ? (totals ?? "") : reason)),
     );
-    setSigning(true);
-    try {
-      if (kind !== "certify" && !(await reasonCheck.passes(texts[0] ?? ""))) return;
-      if (kind === "publish" && stopIn(await effectOf(texts[0] ?? "", { withNamed })) !== undefined) {
-        setReadings(readings + 1);
-        return setProblem(say.unseenRecord);
-      }
-      // The widest act is proposed last, so that the second publisher never sees it without the others.
-      for (const one of texts.reverse())
-        if ((await does({ propose: { note: await signed(one, own) } }, setProblem)) === null) return;
-    } catch (error) {
-      return setProblem(reasonOf(error));
-    } finally {
-      setSigning(false);
+    if (kind !== "certify" && !(await reasonCheck.passes(texts[0] ?? ""))) return;
+    if (kind === "publish" && stopIn(await effectOf(texts[0] ?? "", { withNamed })) !== undefined) {
+      setReadings(readings + 1);
+      return setProblem(say.unseenRecord);
     }
+    // The widest act is proposed last, so that the second publisher never sees it without the others.
+    for (const one of texts.reverse())
+      if ((await does({ propose: { note: await signed(one, own) } }, setProblem)) === null) return;
     leave();
   };
   const title = scope === null ? say.kinds[kind] : sentenceOf(kind, name, effect);
   return (
-    <SigningPage title={opensNight ? aboutTrials.title : title} leave={leave} isUnsigned={!isSigning}>
+    <SigningPage title={opensNight ? aboutTrials.title : title} leave={leave} isUnsigned={!isBusy}>
       {isAllOnly && <p class="soft">{say.embargo.allOnly}</p>}
       {hasScope(kind) && !isAllOnly && start.scope === undefined && (
         <ScopeFields scope={scope} name={name} counties={counties} choose={setScope} />
@@ -118,11 +108,11 @@ export function Choose({ start, publisher }: { start: NewAct; publisher: Publish
       <Problem what="again" text={problem} />
       {figures !== null && effect !== null && (
         <div class="row">
-          <SignButton disabled={!isConfirmed || isSigning} sign={() => sign(effect)}>
+          <SignButton disabled={!isConfirmed || isBusy} sign={() => attempt(() => sign(effect))}>
             {say.sign}
           </SignButton>
           <small role="status">
-            {isSigning ? words.waitingForNode : isConfirmed ? say.secondSigns : say.confirmFirst}
+            {isBusy ? words.waitingForNode : isConfirmed ? say.secondSigns : say.confirmFirst}
           </small>
         </div>
       )}

@@ -1,7 +1,7 @@
 /** Fetches the figures that a publisher reads before she signs. */
 import { useState } from "preact/hooks";
 import type { components } from "../../schema.d.ts";
-import { get, Refused } from "../../shared/api.ts";
+import { get, ifRefused } from "../../shared/api.ts";
 import { publishedIn, type Totals } from "../../shared/results/documents.ts";
 import { type Effect, effectOf, stopIn } from "../act-effect.ts";
 import { useFollowed, useRead } from "../reader.ts";
@@ -51,15 +51,7 @@ export const OUTDATED = "outdated";
 
 /** The reason that certifies the newest totals; `OUTDATED` if a figure has changed since, and null until a node answers. */
 export function useTotalsReason(isWanted: boolean): string | null {
-  const [totals, setTotals] = useState<string | null>(null);
-  const look = (): Promise<void> =>
-    get<components["schemas"]["NewestTotals"]>("/v1/headquarters/totals").then(
-      (found) => setTotals(totalsReason(found)),
-      (error: unknown) => {
-        if (!(error instanceof Refused && error.status === 409)) throw error;
-        setTotals(OUTDATED);
-      },
-    );
-  useFollowed(async () => (isWanted ? look() : setTotals(null)), [isWanted]);
-  return totals;
+  const look = (): Promise<string> =>
+    get<components["schemas"]["NewestTotals"]>("/v1/headquarters/totals").then(totalsReason, ifRefused(409, OUTDATED));
+  return useRead(async () => (isWanted ? look() : null), [isWanted]);
 }

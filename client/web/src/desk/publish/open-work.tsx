@@ -1,10 +1,8 @@
 /** "Before you close": the work that is unfinished, and the buttons that close and certify. */
 import type { JSX } from "preact";
-import { useState } from "preact/hooks";
-import { reasonOf } from "../../shared/api.ts";
 import { Button } from "../../shared/elements.tsx";
 import { sentenceOf } from "../act-warnings/sentence.ts";
-import { Problem } from "../problem.tsx";
+import { Problem, useAttempt } from "../problem.tsx";
 import { readFile } from "../session.ts";
 import { pointOf } from "./effect.tsx";
 import type { NightProgress } from "./night.ts";
@@ -75,22 +73,14 @@ function withBoldCount(sentence: string) {
 
 /** The button that saves the statement of the certified result. */
 function Statement(): JSX.Element {
-  const [isWaiting, setWaiting] = useState(false);
-  const [problem, setProblem] = useState<string | null>(null);
+  const { problem, isBusy, attempt } = useAttempt();
   const save = async (): Promise<void> => {
-    setWaiting(true);
-    setProblem(null);
-    try {
-      const href = URL.createObjectURL(await readFile("/v1/headquarters/statement"));
-      Object.assign(document.createElement("a"), { href, download: "statement.pdf" }).click();
-    } catch (error) {
-      setProblem(reasonOf(error));
-    }
-    setWaiting(false);
+    const href = URL.createObjectURL(await readFile("/v1/headquarters/statement"));
+    Object.assign(document.createElement("a"), { href, download: "statement.pdf" }).click();
   };
   return (
     <>
-      <Button text={say.statement} disabled={isWaiting} onClick={() => void save()} />
+      <Button text={say.statement} disabled={isBusy} onClick={() => attempt(save)} />
       <Problem text={problem} />
     </>
   );

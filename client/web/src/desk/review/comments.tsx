@@ -4,13 +4,9 @@ import type { Unit } from "../../shared/api.ts";
 import { valueIn } from "../../shared/lines.ts";
 import { time } from "../../shared/words/index.ts";
 import { isOfOtherUnit } from "../notes.ts";
-import { useRead } from "../reader.ts";
-import { read, type SheetNotes } from "../session.ts";
+import type { SheetNotes } from "../session.ts";
 import { say } from "../words.ts";
 import { say as ofReview } from "./words.ts";
-
-export const useSheetNotes = (unit: string): SheetNotes | null =>
-  useRead(() => read<SheetNotes>(`/v1/headquarters/sheets/${encodeURIComponent(unit)}`), [unit]);
 
 type Comment = SheetNotes["comments"][number];
 

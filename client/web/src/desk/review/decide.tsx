@@ -181,8 +181,7 @@ export function Decide({ reviewed }: { reviewed: Reviewed }): JSX.Element {
       <Signing
         key={newestRecordOf(unit)}
         {...checks}
-        rules={rules}
-        unit={place.unit}
+        reviewed={reviewed}
         effect={effect}
         label={effect?.signers === 1 ? say.signAndRecord : say.propose}
         sign={sign}

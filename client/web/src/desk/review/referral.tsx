@@ -1,12 +1,11 @@
 /** A supervisor's request for a review. Her key signs as an operator's, so she cannot decide one herself. */
 import type { ComponentChildren } from "preact";
-import { useState } from "preact/hooks";
 import type { SheetOfUnit } from "../../shared/api.ts";
 import { Button, TextField } from "../../shared/elements.tsx";
 import { time } from "../../shared/words/index.ts";
 import { notesOf } from "../call-notes.tsx";
 import type { CurrentItem } from "../current-item.ts";
-import { Problem } from "../problem.tsx";
+import { Problem, useAttempt } from "../problem.tsx";
 import type { Act } from "../session.ts";
 import { useTyped } from "../typed.ts";
 import { say } from "../words.ts";
@@ -46,36 +45,22 @@ interface Props {
 export function Referral({ current, place, figures = [], isNext = false, children }: Props) {
   const { item, told } = current;
   const [typed, setTyped] = useTyped<string | null>(`${item.id} referral`, null);
-  const [problem, setProblem] = useState<string | null>(null);
-  const [isSending, setSending] = useState(false);
+  const { problem, setProblem, isBusy, attempt } = useAttempt();
   const notes = item.queue !== "review" ? notesOf(item) : [];
   const text = typed ?? notes.map((note) => note.text).join("; ");
   const sheet = figures.length === 0 ? "" : say.referral.figures(time(new Date(item.came)), figures.join("; "));
+  const question = place.head === null ? say.referral.withoutReport : say.referral.question;
+  const label = item.queue === "photos" ? say.referral.ofPhotograph : question;
   const send = async (): Promise<void> => {
     const request = [text.trim(), sheet].filter(Boolean).join(" · ");
     if (request === "") return setProblem(say.referral.missing);
-    setProblem(null);
-    setSending(true);
-    if (await refer(current, place.unit, request, setProblem)) {
-      setTyped(undefined);
-      told(say.referral.waits(place.name));
-    }
-    setSending(false);
+    if (!(await refer(current, place.unit, request, setProblem))) return;
+    setTyped(undefined);
+    told(say.referral.waits(place.name));
   };
   return (
     <>
-      <TextField
-        id="referral"
-        label={
-          item.queue === "photos"
-            ? say.referral.ofPhotograph
-            : place.head === null
-              ? say.referral.withoutReport
-              : say.referral.question
-        }
-        value={text}
-        change={setTyped}
-      />
+      <TextField id="referral" label={label} value={text} change={setTyped} />
       {sheet !== "" && (
         <p>
           {say.referral.alsoSent} <q>{sheet}</q>
@@ -87,8 +72,8 @@ export function Referral({ current, place, figures = [], isNext = false, childre
           class={isNext ? "" : "second"}
           text={say.referral.send}
           data-next={isNext ? "" : undefined}
-          disabled={isSending}
-          onClick={() => void send()}
+          disabled={isBusy}
+          onClick={() => attempt(send)}
         />
         {children}
       </div>

@@ -1,7 +1,7 @@
 /** The review of a unit: its photographs beside the steps of one decision. */
 import type { JSX } from "preact";
 import { useEffect, useRef, useState } from "preact/hooks";
-import { get, type SheetOfUnit, type Unit } from "../../shared/api.ts";
+import { type SheetOfUnit, type Unit, unitAt } from "../../shared/api.ts";
 import { parseRules } from "../../shared/caucus/rules.ts";
 import { openDisputesIn } from "../../shared/disputes.ts";
 import { isCallWithoutCode } from "../../shared/report/reported.ts";
@@ -18,11 +18,12 @@ import { paperIn } from "../paper/comparison.ts";
 import { saysUnsigned } from "../paper/words.ts";
 import { Pictures } from "../pictures.tsx";
 import { Problem } from "../problem.tsx";
-import { useFollowed } from "../reader.ts";
+import { useFollowed, useRead } from "../reader.ts";
 import { endRecorded, useRecorder } from "../recorder.ts";
+import { sheetNotesOf } from "../session.ts";
 import { say } from "../words.ts";
 import { Supervise } from "./choices.tsx";
-import { Comments, sortComments, useSheetNotes } from "./comments.tsx";
+import { Comments, sortComments } from "./comments.tsx";
 import { Decide } from "./decide.tsx";
 import { OpenDisputes } from "./disputes.tsx";
 import { passedOver } from "./list.tsx";
@@ -39,11 +40,11 @@ export function Review({ current }: { current: CurrentItem }) {
   const isSettling = useRef(false);
   const [at, see] = useState<string | null>(null);
   const album = useAlbumOf(current);
-  const notes = useSheetNotes(item.unit ?? "");
+  const notes = useRead(() => sheetNotesOf(item.unit ?? ""), [item.unit]);
   const twins = useTwins(unit);
   const recorder = useRecorder(desk.genesis, tell);
   const read = async (): Promise<Unit> => {
-    const now = await get<Unit>(`/v1/units/${encodeURIComponent(item.unit ?? "")}`);
+    const now = await unitAt(item.unit ?? "");
     // While this desk's own decision is on its way, the figures that it brings are no news.
     if (!isSettling.current) setUnit((known) => (known !== null && known.tree_size >= now.tree_size ? known : now));
     return now;

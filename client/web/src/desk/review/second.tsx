@@ -87,8 +87,7 @@ export function Second({ reviewed, note }: { reviewed: Reviewed; note: string })
       ) : why === null ? (
         <Signing
           {...checked(reviewed, decision, shown)}
-          rules={rules}
-          unit={place.unit}
+          reviewed={reviewed}
           effect={effect}
           label={say.agree}
           sign={sign}

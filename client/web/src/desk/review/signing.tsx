@@ -53,9 +53,7 @@ export function SigningPage({ reviewed, decision, shown, taken, children, ...ste
 }
 
 interface Props extends Checked {
-  rules: Rules;
-  /** The id of the precinct under review. */
-  unit: string;
+  reviewed: Reviewed;
   /** Null until a node has answered. */
   effect: Effect | null;
   label: string;
@@ -66,7 +64,7 @@ interface Props extends Checked {
 }
 
 export function Signing(props: Props): JSX.Element {
-  const { rules, unit, changes, findings: own, refusal, effect, label, sign, children, other } = props;
+  const { reviewed, changes, findings: own, refusal, effect, label, sign, children, other } = props;
   // The page has the broken rules in the reader's language, one by one.
   const warnings = (effect?.warnings ?? []).filter(({ code }) => code !== "breaks_rule" || own.length === 0);
   const findings = [...own, ...(effect?.refusal === "" ? warnings.filter(needsConfirming).map(sentenceOf) : [])];
@@ -78,7 +76,7 @@ export function Signing(props: Props): JSX.Element {
     <>
       {children}
       {refusal !== null && <Says what="wrong">{refusal}</Says>}
-      {refusal === null && <OnTotals rules={rules} unit={unit} effect={effect} hasNewFigures={changes.length > 0} />}
+      {refusal === null && <OnTotals reviewed={reviewed} effect={effect} hasNewFigures={changes.length > 0} />}
       {refusal === null && findings.length > 0 && (
         <fieldset>
           <legend>{ofReview.confirmEach}</legend>
@@ -124,9 +122,9 @@ function leadChange(rules: Rules, { area, before, after }: Effect["leads"][numbe
   return titled(contest || same, say.leadChanges(area, lead(before, was), lead(after, is)));
 }
 
-type OnTotalsProps = Pick<Props, "rules" | "unit" | "effect"> & { hasNewFigures: boolean };
+type OnTotalsProps = Pick<Props, "reviewed" | "effect"> & { hasNewFigures: boolean };
 
-function OnTotals({ rules, unit, effect, hasNewFigures }: OnTotalsProps) {
+function OnTotals({ reviewed: { rules, place }, effect, hasNewFigures }: OnTotalsProps) {
   if (effect === null) return <p role="status">{words.waitingForNode}</p>;
   const stop = stopIn(effect);
   if (stop !== undefined || effect.refusal !== "")
@@ -150,7 +148,7 @@ function OnTotals({ rules, unit, effect, hasNewFigures }: OnTotalsProps) {
       <Warnings sentences={national} />
       <Warnings sentences={leads.map((lead) => leadChange(rules, lead))} />
       {night?.certification === "certified" && <Says what="again">{certified}</Says>}
-      {standingsAfter(units, unit, hasNewFigures).map((sentence) => (
+      {standingsAfter(units, place.unit, hasNewFigures).map((sentence) => (
         <p key={sentence}>{sentence}</p>
       ))}
       {effect.warnings.map((one) => one.weight === "note" && <p key={one.code}>{sentenceOf(one)}</p>)}

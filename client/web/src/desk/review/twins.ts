@@ -1,5 +1,5 @@
 /** The other precincts that have reported the same counts. */
-import { formOf, get, type SheetOfUnit, type Unit } from "../../shared/api.ts";
+import { formOf, type SheetOfUnit, type Unit, unitAt } from "../../shared/api.ts";
 import { useRead } from "../reader.ts";
 import { recordsOf, type SheetRecord } from "./records.ts";
 
@@ -21,8 +21,7 @@ export function twinsIn({ findings }: Pick<Unit, "findings">): string[] {
 }
 
 async function twinOf(id: string): Promise<Twin[]> {
-  const path = `/v1/units/${encodeURIComponent(id)}`;
-  const [unit, place] = await Promise.all([get<Unit>(path), formOf(id)]);
+  const [unit, place] = await Promise.all([unitAt(id), formOf(id)]);
   const record = recordsOf(unit).find(({ isCurrent }) => isCurrent);
   return record === undefined ? [] : [{ place, record, isConfirmed: unit.witnesses.length > 0 }];
 }

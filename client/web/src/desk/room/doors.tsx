@@ -3,7 +3,6 @@
  * them first.
  */
 import { useState } from "preact/hooks";
-import type { Does } from "../current-item.ts";
 import type { Desk, Role } from "../session.ts";
 import { say } from "../words.ts";
 import type { RoomProps } from "./props.ts";
@@ -14,10 +13,8 @@ const GUESTS = ["operator", "reviewer"] as const satisfies readonly Role[];
 /** Nodes compare the names of guests in the same way. */
 const plainName = (name: string): string => name.replace(/\s/g, "").toLowerCase();
 
-interface Props { does: Does; confirm: RoomProps["confirm"] }
-
-export function Door({ door: { name, station, key }, people, does, confirm }: Props & { door: Desk["doors"][number]; people: Desk["stations"] }) {
-  const earlier = people.find((one) => one.admission !== null && !one.dismissed && plainName(one.name) === plainName(name));
+export function Door({ door: { name, station, key }, desk, does, confirm }: RoomProps & { door: Desk["doors"][number] }) {
+  const earlier = desk.stations.find((one) => one.admission !== null && !one.dismissed && plainName(one.name) === plainName(name));
   const [code, setCode] = useState("");
   return (
     <li class="door">

@@ -22,7 +22,7 @@ const LAST_PRECINCTS = 20;
 
 /** `isSilent`: the last request for the desk has failed. */
 export function Room({ isSilent, ...props }: RoomProps & { isSilent: boolean }) {
-  const { desk, does, confirm, show } = props;
+  const { desk } = props;
   const room = useRead(() => read<RoomState>("/v1/headquarters/room"), [], TIMED);
   const missing = room && Math.min(room.forecast.expected - room.forecast.reported, LAST_PRECINCTS);
   const chairs =
@@ -53,10 +53,10 @@ export function Room({ isSilent, ...props }: RoomProps & { isSilent: boolean }) 
         <Reported forecast={forecast} chairs={chairs} showChairs={props.showChairs} />
         <ForYou {...props} items={items} countyOf={countyOf} />
         <section>
-          <Items desk={desk} items={items} countyOf={countyOf} does={does} show={show} />
+          <Items {...props} items={items} countyOf={countyOf} />
         </section>
         <section>
-          <People desk={desk} items={items} does={does} confirm={confirm} show={show} />
+          <People {...props} items={items} />
         </section>
       </div>
       {!isOld && <MachinesUp machines={machines} silent={desk.mailbox_silent_seconds} />}
@@ -70,7 +70,8 @@ interface ForYouProps extends RoomProps {
 }
 
 /** What only a supervisor can do: items that were handed over, people at the door, and locked cards. */
-function ForYou({ desk, items, countyOf, does, confirm, show }: ForYouProps) {
+function ForYou({ items, countyOf, ...props }: ForYouProps) {
+  const { desk, does, confirm, show } = props;
   const [handed, locked] = [items.filter((item) => isForSupervisor(item, desk)), lockedOut(desk)];
   const now = desk.time ?? Date.now();
   const unlock = (person: number, name: string): void =>
@@ -90,13 +91,7 @@ function ForYou({ desk, items, countyOf, does, confirm, show }: ForYouProps) {
           </li>
         ))}
         {desk.doors.map((door) => (
-          <Door
-            people={desk.stations}
-            key={`${door.key} ${door.name} ${door.station}`}
-            door={door}
-            does={does}
-            confirm={confirm}
-          />
+          <Door key={`${door.key} ${door.name} ${door.station}`} {...props} door={door} />
         ))}
         {locked.map(({ number, name, locked_seconds: seconds }) => (
           <li key={number}>

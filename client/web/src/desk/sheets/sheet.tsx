@@ -1,6 +1,6 @@
 /** One sheet: its figures and open findings, headquarters' notes about it, and its history. */
 import { useState } from "preact/hooks";
-import { get, reasonOf, type SheetOfUnit, type Unit } from "../../shared/api.ts";
+import { reasonOf, type SheetOfUnit, type Unit, unitAt } from "../../shared/api.ts";
 import { parseRules } from "../../shared/caucus/rules.ts";
 import { openDisputesIn } from "../../shared/disputes.ts";
 import { Button, submitting } from "../../shared/elements.tsx";
@@ -16,11 +16,11 @@ import { Grid } from "../grid.tsx";
 import { isOfOtherUnit } from "../notes.ts";
 import { paperIn } from "../paper/comparison.ts";
 import { say as paper } from "../paper/words.ts";
-import { Problem } from "../problem.tsx";
+import { Problem, useAttempt } from "../problem.tsx";
 import { useFollowed } from "../reader.ts";
 import { OpenDisputes } from "../review/disputes.tsx";
 import { recordsOf } from "../review/records.ts";
-import { type Desk, type OpenItem, read, type SheetNotes } from "../session.ts";
+import { type Desk, type OpenItem, type SheetNotes, sheetNotesOf } from "../session.ts";
 import { useTyped } from "../typed.ts";
 import { say } from "../words.ts";
 
@@ -32,13 +32,7 @@ export function Sheet({ unit: id, desk, does, close }: { unit: string; desk: Des
     setProblem(reasonOf(error));
     throw error;
   };
-  const path = encodeURIComponent(id);
-  useFollowed(() =>
-    Promise.all([
-      get<Unit>(`/v1/units/${path}`).then(setUnit),
-      read<SheetNotes>(`/v1/headquarters/sheets/${path}`).then(setNotes),
-    ]).catch(fail),
-  );
+  useFollowed(() => Promise.all([unitAt(id).then(setUnit), sheetNotesOf(id).then(setNotes)]).catch(fail));
   const place = useUnit({ unit: id });
   if (unit === null || notes === null)
     return (
@@ -150,16 +144,12 @@ function Open({
 
 function Write({ unit, does }: { unit: string; does: Does }) {
   const [text, setText] = useTyped(`${unit} comment`, "");
-  const [isSending, setSending] = useState(false);
-  const [why, setWhy] = useState<string | null>(null);
+  const { problem, setProblem, isBusy, attempt } = useAttempt();
   const write = async (): Promise<void> => {
-    setWhy(null);
-    setSending(true);
-    if ((await does({ comment: { unit, text } }, setWhy)) !== null) setText(undefined);
-    setSending(false);
+    if ((await does({ comment: { unit, text } }, setProblem)) !== null) setText(undefined);
   };
   return (
-    <form onSubmit={submitting(write)}>
+    <form onSubmit={submitting(() => attempt(write))}>
       <label>
         {say.sheets.comment}{" "}
         <input
@@ -170,10 +160,10 @@ function Write({ unit, does }: { unit: string; does: Does }) {
           onInput={({ currentTarget }) => setText(currentTarget.value)}
         />
       </label>
-      <button class="second" type="submit" disabled={isSending}>
+      <button class="second" type="submit" disabled={isBusy}>
         {say.sheets.write}
       </button>
-      <Problem text={why} />
+      <Problem text={problem} />
     </form>
   );
 }

@@ -2,15 +2,12 @@
 import { ed25519 } from "@noble/curves/ed25519.js";
 import type { components } from "../../schema.d.ts";
 import { base64, concat, hex, sha256, utf8 } from "../../../../verifier/src/bytes.ts";
-import { leafHash } from "../../../../verifier/src/merkle.ts";
 import { type Cell, type Rules, type Sheet, cellsOf, isOfIowa, nameOf, sheetFrom, tiesIn } from "../caucus/rules.ts";
-import { bytesOfHex } from "../hex.ts";
+import { base64OfHex, leafOf } from "../hex.ts";
 import { type Card, pkcs8 } from "./card.ts";
 import type { Held, Report } from "./storage.ts";
 import { valueIn } from "../lines.ts";
-
-/** The report that a new one corrects. */
-export interface Head { leaf_hash: string; seq: number }
+import type { Head } from "../submission/standing.ts";
 
 /** How operators received a report that they enter for a chair. */
 export interface Taken { channel: "phone" | "photo"; voucher: string | null; evidence: readonly string[] }
@@ -48,11 +45,11 @@ export const entryText = (content: EntryContent, channel: "room" | "photo" | "pa
   ["precinct-tally/attest/v1", ...headerLines(content, undefined, seconds), `unit ${content.unit}`, `channel ${channel}`, ...figureLines(content.rules, content.sheet), ...evidence, ""].join("\n");
 
 /** The text of a report, without signatures. */
-export function text({ election, genesis, unit, rules, sheet, head, taken }: Content, id: Uint8Array, seconds: number): string {
+export function text({ election, genesis, unit, rules, sheet, head, taken }: Content, id?: Uint8Array, seconds?: number): string {
   return [
     "precinct-tally/submission/v1",
     ...headerLines({ election, genesis }, id, seconds),
-    `unit ${unit}`, `seq ${head === null ? 1 : head.seq + 1}`, `supersedes ${head === null ? "-" : base64(bytesOfHex(head.leaf_hash))}`,
+    `unit ${unit}`, `seq ${head === null ? 1 : head.seq + 1}`, `supersedes ${head === null ? "-" : base64OfHex(head.leaf_hash)}`,
     ...(taken === undefined ? [] : [`channel ${taken.channel}`]),
     ...(taken === undefined || taken.voucher === null ? [] : [`voucher ${taken.voucher}`]),
     ...figureLines(rules, sheet),
@@ -67,8 +64,8 @@ export function sheetIn(note: string, rules: Rules, size: number | null): Sheet 
 }
 
 /** Signs a report. Safari's signatures are random, so a report is signed once and its bytes are kept. */
-export const sign = (content: Content, held: Held, id: Uint8Array, now: Date): Promise<Report> =>
-  toSend(text(content, id, Math.floor(now.getTime() / 1000)), content, held, now);
+export const sign = (content: Content, held: Held, now: Date): Promise<Report> =>
+  toSend(text(content, undefined, Math.floor(now.getTime() / 1000)), content, held, now);
 
 export async function signEntry(content: EntryContent, held: Held, number: number, now = new Date()): Promise<Report> {
   return { ...(await toSend(entryText(content, "room", [], Math.floor(now.getTime() / 1000)), content, held, now)), entry: { keyId: hex(held.id), number } };
@@ -76,7 +73,7 @@ export async function signEntry(content: EntryContent, held: Held, number: numbe
 
 async function toSend(text: string, { unit, genesis }: EntryContent, held: Held, now: Date): Promise<Report> {
   const note = await signed(text, held);
-  return { leaf: hex(leafHash(utf8(note))), unit, genesis, note, at: now.getTime(), sent: { state: "waiting" } };
+  return { leaf: leafOf(note), unit, genesis, note, at: now.getTime(), sent: { state: "waiting" } };
 }
 
 type Schemas = components["schemas"];

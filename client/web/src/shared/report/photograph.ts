@@ -4,7 +4,7 @@
  */
 import { base64, sha256 } from "../../../../verifier/src/bytes.ts";
 import type { components } from "../../schema.d.ts";
-import { ask, imageAt, Refused } from "../api.ts";
+import { ask, imageAt, isRefusal } from "../api.ts";
 import { isDrawable } from "../dimensions.ts";
 import { drawn } from "../sheet/image.ts";
 import { type Photograph, photographs as waiting } from "./storage.ts";
@@ -113,7 +113,7 @@ async function insist<T>(work: () => Promise<T>, failed?: () => void): Promise<T
     try {
       return await work();
     } catch (error) {
-      if (error instanceof Refused && error.status < 500 && error.status !== 429) throw error;
+      if (isRefusal(error)) throw error;
       failed?.();
       await new Promise((again) => {
         setTimeout(again, PAUSE_MS);

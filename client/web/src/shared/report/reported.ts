@@ -1,6 +1,6 @@
 /** What a precinct has already reported, and when. People always see the old report before a new one replaces it. */
 import { useLayoutEffect, useState } from "preact/hooks";
-import { get, type SheetOfUnit, type Unit } from "../api.ts";
+import { type SheetOfUnit, type Unit, unitAt } from "../api.ts";
 import { parseRules, type Rules, type Sheet } from "../caucus/rules.ts";
 import { valueIn } from "../lines.ts";
 import { time } from "../words/language.ts";
@@ -30,7 +30,7 @@ export function useReported(unit: SheetOfUnit | null, head = unit?.head?.leaf_ha
     let asking: ReturnType<typeof setTimeout> | undefined;
     let isWanted = true;
     const ask = (): void =>
-      void get<Unit>(`/v1/units/${encodeURIComponent(unit.unit)}`)
+      void unitAt(unit.unit)
         .then((trace) => isWanted && setReported(reportedIn(trace, parseRules(unit.rules))))
         .catch(() => {
           if (isWanted) asking = setTimeout(ask, AGAIN_MS);
