@@ -1,6 +1,6 @@
 //! HTTP on the port of the API: the pages, and JSON, files and texts for monitors, mirrors and programs without gRPC.
-//! `routes.rs` has each route with its description. `/v1/openapi.json` serves these descriptions. The formats
-//! of the public log are those of c2sp.org/tlog-tiles, tlog-proof and tlog-witness.
+//! `routes.rs` has each route, and `/v1/openapi.json` describes them. The formats of the public log are those of
+//! c2sp.org/tlog-tiles, tlog-proof and tlog-witness.
 
 mod checklist;
 mod compressed_json;
@@ -12,7 +12,6 @@ mod node_status;
 mod receipts;
 mod results;
 mod results_page;
-mod route;
 mod routes;
 mod static_files;
 mod submit;
@@ -22,11 +21,9 @@ mod units;
 use std::sync::Arc;
 
 use ::results::canvass::PaperStates;
-use assets::runbooks;
 use axum::Router;
 use axum::extract::{Extension, Request};
-use axum::response::{IntoResponse, Redirect, Response};
-use axum::routing::{MethodRouter, get};
+use axum::response::{IntoResponse, Response};
 use headquarters::readiness::DoctorChecks;
 use ledger::{Fault, Tables, View};
 use parking_lot::{Mutex, MutexGuard};
@@ -40,7 +37,7 @@ use crate::figures::export_cache::ExportCache;
 use crate::figures::result_cache::ResultCache;
 use crate::figures::timeline::TimelineReader;
 use crate::front::is_grpc;
-use crate::front::policy::{CallPolicy, PAGE, PROBE, RoutePolicies};
+use crate::front::policy::RoutePolicies;
 use crate::front::problem::Problem;
 use crate::headquarters::http::desk_cache::DeskCache;
 use crate::headquarters::security_keys::Challenges;
@@ -76,34 +73,13 @@ impl ApiState {
     }
 }
 
-/// The pages and health checks, which are not for programs.
-fn pages() -> Vec<(&'static str, CallPolicy, MethodRouter<Arc<Core>>)> {
-    let page = PAGE.no_figures();
-    let probe = PROBE.no_figures();
-    vec![
-        ("/", page, get(static_files::page)),
-        ("/report", page, get(static_files::page)),
-        ("/check", page, get(static_files::page)),
-        ("/feeds", page, get(static_files::page)),
-        ("/disputes", page, get(async || Redirect::to("/#disputes"))),
-        ("/desk", page, get(static_files::desk)),
-        ("/assets/{*path}", page, get(static_files::page)),
-        ("/worker.js", page, get(static_files::page)),
-        ("/tally.webmanifest", page, get(static_files::page)),
-        ("/runbooks/{name}", page, get(runbooks::serve)),
-        ("/livez", probe, get(async || "ok\n")),
-        ("/readyz", probe, get(node_status::readyz)),
-    ]
-}
-
 /// All routes, with the admission rules for each.
 pub(crate) fn router(core: &Arc<Core>, certificate: TlsIdentity) -> (Router, RoutePolicies) {
     let mut router = Router::new();
     let mut policies = RoutePolicies::new();
-    let api_routes = routes::all().map(|route| (route.path, route.policy, route.handler));
-    for (path, policy, handler) in api_routes.chain(pages()) {
-        router = router.route(path, handler);
-        policies.insert(path, policy);
+    for route in routes::for_programs().chain(routes::pages()) {
+        router = router.route(route.path, route.handler);
+        policies.insert(route.path, route.policy);
     }
     let router = router.layer(Extension(certificate));
     (router.with_state(Arc::clone(core)), policies)
@@ -121,6 +97,8 @@ pub(crate) async fn unknown_path(request: Request) -> Response {
 
 #[cfg(test)]
 mod tests {
+    mod description;
+    mod descriptions;
     mod openapi;
 
     use std::collections::BTreeSet;
@@ -133,14 +111,14 @@ mod tests {
     /// The cluster test `embargo` calls everything in that file, with every parameter.
     #[test]
     fn decisions_list_every_route_and_method() {
-        let routes = routes::all().map(|route| {
+        let routes = descriptions::all().map(|route| {
             let names = route.query.iter().flat_map(|it| [" ", it.name]);
             let call = format!("{}{}", route.path, names.collect::<String>());
             (route.policy, route.method, call)
         });
-        let pages = pages()
+        let pages = routes::pages()
             .into_iter()
-            .map(|(path, policy, _)| (policy, "get", path.to_owned()));
+            .map(|page| (page.policy, page.method, page.path.to_owned()));
         let methods =
             crate::front::policy::METHODS.map(|(path, policy)| (policy, "grpc", path.to_owned()));
         let calls = routes.chain(pages).chain(methods);

@@ -98,7 +98,7 @@ pub(crate) struct Core {
     pub(crate) config: Config,
     /// Other web servers that serve this election's pages.
     pub(crate) page_origins: Vec<String>,
-    pub(crate) clock: Arc<dyn Clock>,
+    pub(crate) clock: Clock,
     pub(crate) metrics: Arc<Metrics>,
     pub(crate) admission: Admission,
     pub(crate) api: ApiState,
@@ -180,7 +180,6 @@ impl Core {
     pub(crate) fn new(
         whoami: NodeIdentity,
         config: &Config,
-        clock: Arc<dyn Clock>,
         metrics: Arc<Metrics>,
         disk: Disk,
         replica: Replica,
@@ -189,6 +188,7 @@ impl Core {
         let folder = disk.directory.root().join("evidence");
         let evidence = Evidence::new(folder, metrics.split_view_evidence.clone());
         let gossip = Gossip::new(whoami.ordinal, whoami.origin.clone());
+        let clock = Clock::SYSTEM;
         let run_id = clock.millis().get();
         Self {
             config: config.clone(),

@@ -2,7 +2,7 @@
 
 pub(crate) mod backlog;
 pub(crate) mod blocking;
-pub mod clock;
+pub(crate) mod clock;
 pub(crate) mod disk_permits;
 pub(crate) mod fatal_error;
 pub mod installation;

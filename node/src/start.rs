@@ -40,7 +40,7 @@ use crate::identity::keys::NodeKeys;
 use crate::identity::tls::{self, PeerCredentials};
 use crate::identity::whoami::NodeIdentity;
 use crate::operations::{self, MetricsToken, leader_watchdog};
-use crate::process::clock::{Clock, SystemClock};
+use crate::process::clock::Clock;
 use crate::process::node_error::NodeError;
 use crate::process::secrets::SecretFilePolicy;
 use crate::process::tasks::Tasks;
@@ -123,24 +123,19 @@ impl RunningNode {
         let witnesses = witnesses.collect::<Result<Vec<_>, _>>()?;
         let incarnation = disk.incarnation.to_string();
         let transport = new_transport(&whoami, incarnation, &peer_credentials, &consensus)?;
-        let clock: Arc<dyn Clock> = Arc::new(SystemClock);
         let credentials = Credentials::new(
             &config,
             &peer_credentials,
             Arc::clone(&transport),
-            Arc::clone(&clock),
             Arc::clone(&metrics),
             secret_policy,
         )?;
-        let trace = open_trace(&config, &clock, &whoami)?;
+        let trace = open_trace(&config, &whoami)?;
         let observer = Arc::new(TracingObserver {
             metrics: Arc::clone(&metrics),
             trace: trace.clone(),
         });
-        let core = start_core(
-            &config, clock, whoami, disk, transport, observer, &consensus,
-        )
-        .await?;
+        let core = start_core(&config, whoami, disk, transport, observer, &consensus).await?;
 
         let credentials = Arc::new(credentials);
         let [api, peers, operations] = listeners.addresses()?;
@@ -347,7 +342,6 @@ fn new_transport(
 
 async fn start_core(
     config: &Config,
-    clock: Arc<dyn Clock>,
     whoami: NodeIdentity,
     disk: Disk,
     transport: Arc<GrpcTransport>,
@@ -356,7 +350,7 @@ async fn start_core(
 ) -> Result<Arc<Core>, NodeError> {
     let metrics = Arc::clone(&observer.metrics);
     let settings = replica_config(config, &whoami, observer)?;
-    open::check_with_members(&whoami, &disk, &transport, clock.seconds()).await?;
+    open::check_with_members(&whoami, &disk, &transport, Clock::SYSTEM.seconds()).await?;
     let restore_future = open::restore_state(config, &whoami, &settings, &disk, &transport);
     Box::pin(restore_future).await?;
     let log = Arc::new(RocksLog::new(Arc::clone(&disk.log)));
@@ -364,7 +358,7 @@ async fn start_core(
     let start_future = open::start_replica(&consensus.handle, settings, log, state, &transport);
     let replica = Box::pin(start_future).await?;
     let peers = PeerCalls::new(transport, replica.status_watch());
-    let core = Core::new(whoami, config, clock, metrics, disk, replica, peers);
+    let core = Core::new(whoami, config, metrics, disk, replica, peers);
     Ok(Arc::new(core))
 }
 
@@ -393,13 +387,9 @@ fn replica_config(
     Ok(settings)
 }
 
-fn open_trace(
-    config: &Config,
-    clock: &Arc<dyn Clock>,
-    whoami: &NodeIdentity,
-) -> Result<Option<Arc<TraceFile>>, NodeError> {
+fn open_trace(config: &Config, whoami: &NodeIdentity) -> Result<Option<Arc<TraceFile>>, NodeError> {
     let open = |path: &PathBuf| {
-        let opened = TraceFile::open(path, whoami.ordinal, Arc::clone(clock));
+        let opened = TraceFile::open(path, whoami.ordinal, Clock::SYSTEM);
         opened.map(Arc::new).map_err(|source| NodeError::File {
             action: "open the configured trace",
             file: path.clone(),

@@ -21,7 +21,6 @@ mod recovery_gate;
 use std::sync::Arc;
 use std::time::{Duration, Instant};
 
-use crate::telemetry::SubmissionOutcome;
 use crate::telemetry::traces::TARGET;
 use bytes::Bytes;
 use futures::future::BoxFuture;
@@ -85,13 +84,11 @@ pub(crate) fn submit<'a>(
         let _caller = core.awaited_receipts.register_caller();
         let command = Command::note(core.command_time(), note);
         let outcome = record(core, caller, command).await.inspect_err(|error| {
-            metrics
-                .submissions
-                .increment(SubmissionOutcome::Unavailable);
+            metrics.submissions.increment("unavailable");
             core.recent_answers.add_unanswered(core.uptime());
             tracing::debug!(%error, "a note got no outcome");
         })?;
-        metrics.submissions.increment(metric_label(&outcome));
+        metrics.submissions.increment(outcome.name());
         tracing::debug!(outcome = outcome.name(), "a note was answered");
         if let Outcome::Refused { refusal, .. } = &outcome {
             metrics.refusals.increment(refusal.code());
@@ -146,19 +143,4 @@ pub(crate) fn record<'a>(
         }
         Ok(outcome)
     })
-}
-
-fn metric_label(outcome: &Outcome) -> SubmissionOutcome {
-    match outcome.effect() {
-        Some(Effect::Recorded) => SubmissionOutcome::Recorded,
-        Some(Effect::Corrected) => SubmissionOutcome::Corrected,
-        Some(Effect::Rival) => SubmissionOutcome::Rival,
-        Some(Effect::Superseded) => SubmissionOutcome::Superseded,
-        Some(Effect::Stray) => SubmissionOutcome::Stray,
-        Some(Effect::AlreadyRecorded) => SubmissionOutcome::AlreadyRecorded,
-        Some(Effect::Trial) => SubmissionOutcome::Trial,
-        Some(Effect::Repeated) => SubmissionOutcome::Repeated,
-        Some(Effect::Applied) => SubmissionOutcome::Applied,
-        None => SubmissionOutcome::Refused,
-    }
 }

@@ -18,6 +18,6 @@ pub use instruments::{
 };
 pub use labels::{
     CertificateUse, CosignResult, DeskAccess, ForwardResult, ImageRefusal, Label, Lane, NodeCheck,
-    ReceiptLevel, RejectReason, SubmissionOutcome,
+    RejectReason,
 };
 pub use metrics::{Metrics, MetricsError};

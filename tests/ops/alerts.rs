@@ -22,7 +22,7 @@ fn promtool_and_amtool_accept_rules_routes_and_dashboards() {
 /// Every metric that a dashboard or an alert rule names, without the suffixes that a histogram adds.
 fn referenced_metrics() -> BTreeSet<String> {
     let root = xtask::root();
-    let mut expressions = xtask::dashboards::all_expressions(&root).unwrap();
+    let mut expressions = xtask::dashboards::all_expressions();
     for entry in fs::read_dir(root.join("ops/prometheus/rules")).unwrap() {
         let path = entry.unwrap().path();
         if path.extension().is_some_and(|it| it == "yml") {

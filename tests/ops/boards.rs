@@ -127,7 +127,7 @@ async fn expected_review_figure(monitoring: &Monitoring) -> String {
 }
 
 async fn every_panel_has_data(night: &CanaryNight, monitoring: &Monitoring) {
-    let mut expressions = xtask::dashboards::all_expressions(&xtask::root()).unwrap();
+    let mut expressions = xtask::dashboards::all_expressions();
     // These queries have no result as long as nothing is wrong.
     expressions
         .retain(|it| !it.contains("(ALERTS{alertstate") && !it.contains("tally_canary_problem"));

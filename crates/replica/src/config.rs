@@ -65,8 +65,6 @@ pub struct ReplicaConfig {
     pub membership_deadline: Duration,
 
     pub max_request_entries: u64,
-    /// Most bytes of entries in one append request. A single larger entry is still sent.
-    pub max_append_bytes: usize,
     /// Most entries applied and written in one step.
     pub max_apply_entries: usize,
     /// How long a written step waits before it is announced. Zero except in tests, where it exposes
@@ -105,7 +103,6 @@ impl ReplicaConfig {
             transfer_deadline: Duration::from_secs(5),
             membership_deadline: Duration::from_secs(10),
             max_request_entries: 1024,
-            max_append_bytes: 1024 * 1024,
             max_apply_entries: 128,
             announce_delay: Duration::ZERO,
             max_queued_proposals: 8192,

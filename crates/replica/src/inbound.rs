@@ -8,7 +8,6 @@ mod snapshots;
 
 use std::fmt::Display;
 use std::sync::Arc;
-use std::time::Duration;
 
 use futures::stream::{self, BoxStream, Stream, StreamExt};
 use openraft::async_runtime::WatchReceiver;
@@ -16,76 +15,30 @@ use parking_lot::Mutex;
 
 use proto::raft;
 
-use self::snapshots::IncomingSnapshots;
+pub(crate) use self::snapshots::IncomingSnapshots;
 use crate::codec::MAX_COMMAND_BYTES;
-use crate::config::{BlockingExecutor, ReplicaConfig};
 use crate::error::RefusedMessage::{self, Invalid};
 use crate::interfaces::State;
-use crate::links::{self, Links};
-use crate::state_machine::Raft;
-use crate::torn_log::TornLogRecovery;
-use crate::types::{AppendEntries, LogId, Payload, SeededRng, Vote};
-use crate::watermark::DurableWatermark;
-use crate::{membership, wire};
+use crate::links::own_link_report;
+use crate::types::{AppendEntries, LogId, Payload, Vote};
+use crate::{Inner, membership, wire};
 
 /// The receiving side of a replica. `from` is always the ordinal that the caller has
 /// authenticated, never one that a message claims.
 #[derive(derive_more::Debug)]
-#[debug("Inbound({ordinal})")]
+#[debug("Inbound({})", self.inner.config.ordinal)]
 pub struct Inbound<S: State> {
-    raft: Raft<S>,
-    state: Arc<S>,
-    rng: Arc<SeededRng>,
-    torn_log: Arc<TornLogRecovery>,
-    watermark: Arc<DurableWatermark>,
-    links: Arc<Links>,
-    pub(crate) ordinal: u64,
-    blocking: BlockingExecutor,
-    snapshot_deadline: Duration,
-    incoming: Arc<IncomingSnapshots>,
+    pub(crate) inner: Arc<Inner<S>>,
 }
 
 impl<S: State> Clone for Inbound<S> {
     fn clone(&self) -> Self {
-        Self {
-            raft: self.raft.clone(),
-            state: Arc::clone(&self.state),
-            rng: Arc::clone(&self.rng),
-            torn_log: Arc::clone(&self.torn_log),
-            watermark: Arc::clone(&self.watermark),
-            links: Arc::clone(&self.links),
-            ordinal: self.ordinal,
-            blocking: self.blocking,
-            snapshot_deadline: self.snapshot_deadline,
-            incoming: Arc::clone(&self.incoming),
-        }
+        let inner = Arc::clone(&self.inner);
+        Self { inner }
     }
 }
 
 impl<S: State> Inbound<S> {
-    pub(crate) fn new(
-        raft: &Raft<S>,
-        state: &Arc<S>,
-        rng: &Arc<SeededRng>,
-        torn_log: Arc<TornLogRecovery>,
-        watermark: &Arc<DurableWatermark>,
-        links: &Arc<Links>,
-        config: &ReplicaConfig,
-    ) -> Self {
-        Self {
-            raft: raft.clone(),
-            state: Arc::clone(state),
-            rng: Arc::clone(rng),
-            torn_log,
-            watermark: Arc::clone(watermark),
-            links: Arc::clone(links),
-            ordinal: config.ordinal,
-            blocking: config.executor,
-            snapshot_deadline: config.snapshot_deadline,
-            incoming: Arc::default(),
-        }
-    }
-
     pub async fn vote(
         &self,
         from: u64,
@@ -94,7 +47,8 @@ impl<S: State> Inbound<S> {
         let request = wire::decode_vote_request(request)?;
         self.check_candidate(from, &request.vote)?;
         self.check_links(&request.vote)?;
-        let answer = self.rng.run_seeded(self.raft.vote(request)).await;
+        let call = self.inner.raft.vote(request);
+        let answer = self.inner.rng.run_seeded(call).await;
         let answer = answer.map_err(|_| RefusedMessage::Stopped)?;
         Ok(wire::encode_vote_response(&answer))
     }
@@ -107,44 +61,45 @@ impl<S: State> Inbound<S> {
     ) -> Result<raft::VoteResponse, RefusedMessage> {
         let request = wire::decode_vote_request(request)?;
         self.check_candidate(from, &request.vote)?;
-        let answer = self.rng.run_seeded(self.raft.pre_vote(request)).await;
+        let call = self.inner.raft.pre_vote(request);
+        let answer = self.inner.rng.run_seeded(call).await;
         let mut answer = answer.map_err(|_| RefusedMessage::Stopped)?;
         // The caller still gets an answer, because a node with a torn log needs it before it can be probed.
-        answer.vote_granted &= !self.links.should_not_lead(from);
+        answer.vote_granted &= !self.inner.links.should_not_lead(from);
         Ok(wire::encode_vote_response(&answer))
     }
 
     /// Handles a probe, and answers with this node's report.
     pub fn probe(&self, from: u64, report: raft::LinkReport) -> raft::LinkReport {
-        if from != self.ordinal {
-            self.links
-                .record_probe(from, wire::decode_link_report(report));
+        if from != self.inner.config.ordinal {
+            let report = wire::decode_link_report(report);
+            self.inner.links.record_probe(from, report);
         }
-        links::own_link_report(&self.links, &self.raft)
+        own_link_report(&self.inner.links, &self.inner.raft)
     }
 
     /// Refuses a leader or candidate that is cut off or deposed. One that was already replaced is let
     /// through, so that the answer tells it.
     fn check_links(&self, vote: &Vote) -> Result<(), RefusedMessage> {
         let caller = vote.leader_id;
-        if self.links.should_not_lead(caller.node_id) && caller >= self.own_vote().leader_id {
+        if self.inner.links.should_not_lead(caller.node_id) && caller >= self.own_vote().leader_id {
             return Err(RefusedMessage::CutOff);
         }
         Ok(())
     }
 
     fn own_vote(&self) -> Vote {
-        self.raft.metrics().borrow_watched().vote
+        self.inner.raft.metrics().borrow_watched().vote
     }
 
     fn check_candidate(&self, from: u64, vote: &Vote) -> Result<(), RefusedMessage> {
-        if from == self.ordinal {
+        if from == self.inner.config.ordinal {
             return Err(Invalid("this node called itself"));
         }
         if vote.committed || vote.leader_id.node_id != from {
             return Err(Invalid("a candidate that names another node"));
         }
-        if self.torn_log.is_torn() {
+        if self.inner.torn_log.is_torn() {
             return Err(RefusedMessage::TornLog);
         }
         Ok(())
@@ -160,17 +115,17 @@ impl<S: State> Inbound<S> {
     where
         E: Display + Send + 'static,
     {
-        if from == self.ordinal {
+        if from == self.inner.config.ordinal {
             let refused = Err(Invalid("this node called itself"));
             return stream::iter([refused]).boxed();
         }
         let refused = Arc::new(Mutex::new(None));
         let refusal = Arc::clone(&refused);
-        let inbound = Arc::new(self.clone());
+        let inbound = self.clone();
         let checked = requests
             .then(move |request| {
                 let refusal = Arc::clone(&refusal);
-                let inbound = Arc::clone(&inbound);
+                let inbound = inbound.clone();
                 // An error means that the connection has ended, which the caller notices itself.
                 let request = request.ok();
                 async move {
@@ -196,8 +151,8 @@ impl<S: State> Inbound<S> {
     ) -> Result<AppendEntries, RefusedMessage> {
         let request = check_append(from, request)?;
         self.check_links(&request.vote)?;
-        self.links.record_append();
-        let last_committed = self.raft.metrics().borrow_watched().local_committed;
+        self.inner.links.record_append();
+        let last_committed = self.inner.raft.metrics().borrow_watched().local_committed;
         let is_replaced = request.vote.leader_id < self.own_vote().leader_id;
         let Some(last_committed) = last_committed.filter(|_| !is_replaced) else {
             return Ok(request);
@@ -209,7 +164,7 @@ impl<S: State> Inbound<S> {
         if older.is_empty() {
             return Ok(request);
         }
-        let agrees = self.raft.with_raft_state(move |state| {
+        let agrees = self.inner.raft.with_raft_state(move |state| {
             let is_own = |id: &LogId| state.log_ids.get(id.index).is_none_or(|own| own == *id);
             older.iter().all(is_own)
         });
@@ -222,9 +177,9 @@ impl<S: State> Inbound<S> {
         &self,
         requests: impl Stream<Item = AppendEntries> + Send + 'static,
     ) -> impl Stream<Item = Result<raft::AppendResponse, RefusedMessage>> + Send + 'static {
-        let raft = self.raft.clone();
+        let raft = self.inner.raft.clone();
         let open_stream = async move { raft.stream_append(requests).boxed() };
-        let open_stream = self.rng.run_seeded(open_stream);
+        let open_stream = self.inner.rng.run_seeded(open_stream);
         stream::once(open_stream).flatten().map(|answer| {
             let answer = answer.map_err(|_| RefusedMessage::Stopped)?;
             Ok(wire::encode_append_result(&answer))
@@ -240,11 +195,11 @@ impl<S: State> Inbound<S> {
     ) -> Result<raft::TransferLeaderResponse, RefusedMessage> {
         let request = wire::decode_transfer(request)?;
         let vote = request.from_leader();
-        if from == self.ordinal || !vote.committed || vote.leader_id.node_id != from {
+        if from == self.inner.config.ordinal || !vote.committed || vote.leader_id.node_id != from {
             return Err(Invalid("an offer from a node that does not lead"));
         }
-        let offer = self.raft.handle_transfer_leader(request);
-        let answer = self.rng.run_seeded(offer).await;
+        let offer = self.inner.raft.handle_transfer_leader(request);
+        let answer = self.inner.rng.run_seeded(offer).await;
         let answer = answer.map_err(|_| RefusedMessage::Stopped)?;
         Ok(wire::encode_transfer_result(answer))
     }

@@ -89,6 +89,7 @@ use tokio::time::timeout;
 use tlog::{Hash, TreeSize};
 
 use crate::candidacy::Candidacy;
+use crate::inbound::IncomingSnapshots;
 use crate::interfaces::{Log, State, Transport};
 use crate::leader_watchdog::WatchdogState;
 use crate::links::Links;
@@ -119,7 +120,8 @@ struct Inner<S: State> {
     candidacy: Arc<Candidacy>,
     watchdog: WatchdogState,
     config: ReplicaConfig,
-    inbound: Inbound<S>,
+    torn_log: Arc<TornLogRecovery>,
+    incoming: IncomingSnapshots,
     status: watch::Receiver<ReplicaStatus>,
     read_rounds: CoalescedReadIndex<Result<(), Error>>,
     /// Background tasks that end with consensus: the status reporter, the probes, the switch for elections, the watch
@@ -190,7 +192,8 @@ impl<S: State> Replica<S> {
         }
         Ok(Self {
             inner: Arc::new(Inner {
-                inbound: Inbound::new(&raft, &state, &rng, torn_log, &watermark, &links, &config),
+                torn_log,
+                incoming: IncomingSnapshots::default(),
                 raft,
                 runtime: Handle::current(),
                 state,
@@ -307,7 +310,8 @@ impl<S: State> Replica<S> {
 
     /// The receiving side, for the server that accepts the calls of other nodes.
     pub fn inbound(&self) -> Inbound<S> {
-        self.inner.inbound.clone()
+        let inner = Arc::clone(&self.inner);
+        Inbound { inner }
     }
 
     /// The largest tree size all of whose entries are on this node's own disk. The node may cosign

@@ -21,6 +21,9 @@ use crate::types::{Entry, LogId, TypeConfig, Vote};
 use crate::watermark::DurableWatermark;
 use crate::wire;
 
+/// Most bytes of entries in one append request. A single larger entry is still sent.
+const MAX_APPEND_BYTES: usize = 1024 * 1024;
+
 /// The log as openraft sees it; clones share it.
 #[derive(Debug)]
 pub(crate) struct LogStore<L> {
@@ -29,8 +32,6 @@ pub(crate) struct LogStore<L> {
     torn_log: Arc<TornLogRecovery>,
     pub(crate) disk_flushes: Arc<FlushTimes>,
     pub(crate) candidacy: Arc<Candidacy>,
-    /// Most bytes read for one append request.
-    max_append_bytes: usize,
     observer: Arc<dyn Observer>,
 }
 
@@ -42,7 +43,6 @@ impl<L> Clone for LogStore<L> {
             torn_log: Arc::clone(&self.torn_log),
             disk_flushes: Arc::clone(&self.disk_flushes),
             candidacy: Arc::clone(&self.candidacy),
-            max_append_bytes: self.max_append_bytes,
             observer: Arc::clone(&self.observer),
         }
     }
@@ -61,7 +61,6 @@ impl<L: Log> LogStore<L> {
             torn_log: Arc::clone(torn_log),
             disk_flushes: Arc::default(),
             candidacy: Arc::new(Candidacy::new(config, torn_log.is_torn())),
-            max_append_bytes: config.max_append_bytes,
             observer: Arc::clone(&config.observer),
         }
     }
@@ -112,7 +111,7 @@ impl<L: Log> RaftLogReader<TypeConfig> for LogStore<L> {
         let mut entries = Vec::new();
         let mut next = range.start;
         loop {
-            let chunk = self.entries(next..range.end, self.max_append_bytes).await?;
+            let chunk = self.entries(next..range.end, MAX_APPEND_BYTES).await?;
             let Some(last) = chunk.last() else {
                 return Ok(entries);
             };
@@ -134,7 +133,7 @@ impl<L: Log> RaftLogReader<TypeConfig> for LogStore<L> {
         let chunks = stream::try_unfold(half_open(&range).start, move |next| {
             let log = log.clone();
             async move {
-                let chunk = log.entries(next..end, log.max_append_bytes).await?;
+                let chunk = log.entries(next..end, MAX_APPEND_BYTES).await?;
                 let last = chunk.last().map(|entry| entry.log_id.index);
                 Ok::<_, io::Error>(last.map(|last| (chunk, last.saturating_add(1))))
             }
@@ -145,7 +144,7 @@ impl<L: Log> RaftLogReader<TypeConfig> for LogStore<L> {
     }
 
     async fn limited_get_log_entries(&mut self, start: u64, end: u64) -> io::Result<Vec<Entry>> {
-        self.entries(start..end, self.max_append_bytes).await
+        self.entries(start..end, MAX_APPEND_BYTES).await
     }
 
     async fn read_vote(&mut self) -> io::Result<Option<Vote>> {

@@ -5,6 +5,8 @@
 
 use std::collections::{BTreeMap, BTreeSet};
 
+pub use proto::raft::PeerNode;
+
 use crate::error::Error;
 use crate::types::Membership;
 
@@ -15,32 +17,16 @@ pub(crate) const MAX_NODES: usize = 10;
 /// Longest address or name, in bytes: a DNS name has at most 253, and a port five digits more.
 const MAX_ADDRESS_BYTES: usize = 260;
 
-/// A node's name and addresses, as the other members use them.
-#[derive(Clone, Debug, Default, PartialEq, Eq)]
-pub struct PeerNode {
-    /// The node's id in the manifest, for example `n1`.
-    pub name: String,
-    /// Host and port of its peer listener.
-    pub peer_address: String,
-    /// Host and port of its public API.
-    pub api_address: String,
-    /// The incarnation of its data directory, 32 hexadecimal digits. A node that lost its directory
-    /// has a new one, and the other members refuse its messages.
-    pub incarnation: String,
-}
-
-impl PeerNode {
-    pub(crate) fn problem(&self) -> Option<&'static str> {
-        let required_fields = [&self.name, &self.peer_address, &self.api_address];
-        if required_fields.iter().any(|field| field.is_empty()) {
-            return Some("a node needs a name, a peer address and an API address");
-        }
-        let mut fields = required_fields.into_iter().chain([&self.incarnation]);
-        if fields.any(|field| field.len() > MAX_ADDRESS_BYTES) {
-            return Some("a name or an address of a node is too long");
-        }
-        None
+pub(crate) fn node_problem(node: &PeerNode) -> Option<&'static str> {
+    let required_fields = [&node.name, &node.peer_address, &node.api_address];
+    if required_fields.iter().any(|field| field.is_empty()) {
+        return Some("a node needs a name, a peer address and an API address");
     }
+    let mut fields = required_fields.into_iter().chain([&node.incarnation]);
+    if fields.any(|field| field.len() > MAX_ADDRESS_BYTES) {
+        return Some("a name or an address of a node is too long");
+    }
+    None
 }
 
 #[derive(Clone, Debug, Default, PartialEq, Eq)]
@@ -72,7 +58,7 @@ pub(crate) fn check_initial(ordinal: u64, nodes: &BTreeMap<u64, PeerNode>) -> Re
             "a cluster begins with 1, 3, 5, 7 or 9 nodes",
         ));
     }
-    if let Some(problem) = nodes.values().find_map(PeerNode::problem) {
+    if let Some(problem) = nodes.values().find_map(node_problem) {
         return Err(Error::invalid(problem));
     }
     let names: BTreeSet<_> = nodes.values().map(|node| &node.name).collect();
@@ -91,7 +77,7 @@ pub(crate) fn find_problem(membership: &Membership) -> Option<&'static str> {
     if membership.voter_ids().next().is_none() {
         return Some("a membership without voters");
     }
-    membership.nodes().find_map(|(_, node)| node.problem())
+    membership.nodes().find_map(|(_, node)| node_problem(node))
 }
 
 #[cfg(test)]

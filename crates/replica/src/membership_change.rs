@@ -15,7 +15,7 @@ use tokio::time::timeout;
 
 use crate::error::Error;
 use crate::interfaces::State;
-use crate::membership::{MAX_NODES, PeerNode};
+use crate::membership::{MAX_NODES, PeerNode, node_problem};
 use crate::types::LogId;
 use crate::{Replica, ReplicaStatus, Role};
 
@@ -46,7 +46,7 @@ impl<S: State> Replica<S> {
             None if nodes.values().any(conflicts) || nodes.len() >= MAX_NODES => Some(format!(
                 "node {ordinal} shares its name or its peer address with a member, or there are {MAX_NODES} members already"
             )),
-            None => node.problem().map(ToOwned::to_owned),
+            None => node_problem(&node).map(ToOwned::to_owned),
         };
         if let Some(what) = problem {
             return Err(Error::Invalid { what });

@@ -4,7 +4,7 @@
 //! direction a message may lack a required field; it is then refused with the name of the field.
 //! `inbound.rs` checks whether a complete message is *allowed*.
 
-use std::collections::{BTreeMap, BTreeSet};
+use std::collections::BTreeSet;
 use std::time::Duration;
 
 use bytes::Bytes;
@@ -18,7 +18,7 @@ use proto::raft;
 use crate::config::milliseconds;
 use crate::error::RefusedMessage;
 use crate::link_report::{LinkReport, WatchdogStatus};
-use crate::membership::{MAX_NODES, PeerNode};
+use crate::membership::MAX_NODES;
 use crate::types::{
     AppendEntries, AppendResult, CommandBytes, Entry, LeaderId, LogId, Membership, Payload,
     SnapshotMeta, StoredMembership, TypeConfig, Vote,
@@ -89,7 +89,7 @@ pub(crate) fn encode_members(membership: &Membership) -> raft::Membership {
     let nodes = membership.nodes();
     raft::Membership {
         configs: membership.get_joint_config().iter().map(node_set).collect(),
-        nodes: nodes.map(|(id, node)| (*id, encode_peer(node))).collect(),
+        nodes: nodes.map(|(id, node)| (*id, node.clone())).collect(),
     }
 }
 
@@ -102,27 +102,8 @@ pub(crate) fn decode_members(membership: raft::Membership) -> Decoded<Membership
     }
     let configs = membership.configs.into_iter();
     let configs: Vec<_> = configs.map(|it| BTreeSet::from_iter(it.nodes)).collect();
-    let nodes = membership.nodes.into_iter();
-    let nodes: BTreeMap<_, _> = nodes.map(|(id, node)| (id, decode_peer(node))).collect();
+    let nodes = membership.nodes;
     Membership::new(configs, nodes).map_err(|_| Unreadable("a membership without its nodes"))
-}
-
-fn encode_peer(node: &PeerNode) -> raft::PeerNode {
-    raft::PeerNode {
-        peer_address: node.peer_address.clone(),
-        api_address: node.api_address.clone(),
-        name: node.name.clone(),
-        incarnation: node.incarnation.clone(),
-    }
-}
-
-fn decode_peer(node: raft::PeerNode) -> PeerNode {
-    PeerNode {
-        name: node.name,
-        peer_address: node.peer_address,
-        api_address: node.api_address,
-        incarnation: node.incarnation,
-    }
 }
 
 pub(crate) fn encode_stored_members(stored: &StoredMembership) -> raft::StoredMembership {
@@ -417,6 +398,7 @@ mod tests {
     use prost::Message;
 
     use super::*;
+    use crate::PeerNode;
 
     fn log_ids() -> impl Strategy<Value = LogId> {
         (any::<u64>(), any::<u64>(), any::<u64>())

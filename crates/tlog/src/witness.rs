@@ -24,6 +24,6 @@ mod outside_witness;
 mod request;
 mod state;
 
-pub use outside_witness::{Decline, LastSeen, Witness, WitnessDecision, WitnessKeyError};
+pub use outside_witness::{Decline, LastSeen, Witness, WitnessKeyError};
 pub use request::{AddCheckpoint, MAX_REQUEST_BYTES, RequestError};
 pub use state::{LastSigned, StateError};

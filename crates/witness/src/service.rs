@@ -1,6 +1,6 @@
 //! Answers one request after another, and stores each signature before it is sent.
 
-use tlog::witness::{AddCheckpoint, Decline, RequestError, WitnessDecision};
+use tlog::witness::{AddCheckpoint, Decline, RequestError};
 use tlog::{SignatureLine, SignedCheckpoint, TreeSize, UnixSeconds};
 
 use super::memory::Memory;
@@ -57,21 +57,15 @@ impl WitnessService {
             return self.stop(WRITE_FAILED);
         }
         let last = self.memory.last_seen();
-        let now = now.max(self.memory.last_cosigned_at());
-        let witness = &policy.witness;
-        match witness.decide_cosigning(last.as_ref(), &request, now) {
-            WitnessDecision::Decline(decline) => WitnessReply::Declined(decline),
-            WitnessDecision::Cosign {
-                checkpoint, time, ..
-            } => {
-                let line = self.memory.key().cosign(&checkpoint, time);
-                let cosigned = with_own_line(&request.checkpoint, &line);
-                if self.memory.remember(cosigned).is_err() {
-                    return self.stop(WRITE_FAILED);
-                }
-                WitnessReply::Cosigned(line)
-            }
+        if let Err(decline) = policy.witness.decide_cosigning(last.as_ref(), &request) {
+            return WitnessReply::Declined(decline);
         }
+        let time = now.max(self.memory.last_cosigned_at());
+        let line = self.memory.key().cosign(signed.checkpoint(), time);
+        if self.memory.remember(with_own_line(signed, &line)).is_err() {
+            return self.stop(WRITE_FAILED);
+        }
+        WitnessReply::Cosigned(line)
     }
 
     fn stop(&mut self, why: &'static str) -> WitnessReply {
@@ -105,7 +99,7 @@ fn with_own_line(signed: &SignedCheckpoint, own_line: &SignatureLine) -> SignedC
     let cosigned = SignedCheckpoint::new(signed.checkpoint().clone(), own_line.clone());
     let lines = signed.lines().iter();
     lines
-        .filter(|line| !(line.name == own_line.name && line.id == own_line.id))
+        .filter(|line| !line.same_key(own_line))
         .take(tlog::MAX_SIGNATURES.saturating_sub(1))
         .cloned()
         .fold(cosigned, SignedCheckpoint::with_line)

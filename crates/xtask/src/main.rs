@@ -56,6 +56,6 @@ fn run(task: Task) -> anyhow::Result<()> {
             Ok(generate.env("UPDATE_GEN", "1").run()?)
         }
         Task::Dashboards => dashboards::write(&root),
-        Task::DashboardRules { folder } => dashboards::write_rules(&root, &folder),
+        Task::DashboardRules { folder } => dashboards::write_rules(&folder),
     }
 }

@@ -245,6 +245,15 @@ impl Dashboard {
         })
     }
 
+    /// Its expressions, with Grafana's variables filled in.
+    pub(crate) fn expressions(&self) -> impl Iterator<Item = String> {
+        let queries = self.panels.iter().flat_map(|it| &it.queries);
+        queries.map(|query| {
+            let expression = query.expression.replace("$__rate_interval", "1m");
+            expression.replace("$instance", ".+")
+        })
+    }
+
     /// The selectors above the board. That of a node is there only if a query uses it.
     fn variables(&self) -> Vec<Value> {
         let source = json!({ "name": "datasource", "type": "datasource", "query": "prometheus", "label": "Data source" });

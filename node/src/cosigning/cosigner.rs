@@ -9,7 +9,7 @@ use parking_lot::Mutex;
 use replica::trace::Event;
 use store::DurableFile;
 use tlog::witness::LastSigned;
-use tlog::witness::gate::{self, ClockStatus, Clocks, Decision, OwnRoots, ProposedHead};
+use tlog::witness::gate::{self, Clocks, Decision, OwnRoots, ProposedHead};
 use tlog::{
     Checkpoint, CosignerKey, Hash, Origin, SignatureLine, TreeSize, UnixSeconds, VerifierKey,
 };
@@ -179,8 +179,8 @@ impl<F: ChecksummedFile> Cosigner<F> {
             at_signed_size,
         };
         match gate::decide_cosigning(last.as_ref(), &tree, &own_roots, &clocks) {
-            Decision::Sign { state, clock } => {
-                warn_of_clock(clock);
+            Decision::Sign { state } => {
+                warn_if_clock_went_back(state.time.seconds_since(clocks.own));
                 // Without this flush, a power failure could erase the record of this signature. If the log or the
                 // directory was then replaced, the node could sign another root for the same size.
                 if last != Some(state) {
@@ -288,8 +288,8 @@ impl<F: ChecksummedFile> Cosigner<F> {
 /// The file's text while the key has signed nothing.
 const EMPTY_STATE: &str = "tally-cosigner/v1 nothing\n";
 
-fn warn_of_clock(clock: ClockStatus) {
-    if let ClockStatus::WentBack { seconds } = clock {
+fn warn_if_clock_went_back(seconds: u64) {
+    if seconds > 0 {
         tracing::warn!(
             seconds,
             "this node's clock went back; it repeats the time of its last signature"

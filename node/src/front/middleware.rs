@@ -7,8 +7,8 @@
 use std::sync::Arc;
 use std::time::Instant;
 
+use crate::telemetry::RejectReason;
 use crate::telemetry::traces::TARGET;
-use crate::telemetry::{RejectReason, SubmissionOutcome};
 use axum::body::{Body, Bytes};
 use axum::extract::{MatchedPath, Request, State};
 use axum::http::{HeaderMap, HeaderValue, StatusCode, Uri, header};
@@ -237,8 +237,7 @@ impl Core {
         let caller = self.admission.classify_caller(policy.class, source, claim);
         let permit = self.admission.admit(&policy, caller).inspect_err(|_| {
             if matches!(policy.class, Class::Submission(_)) {
-                let rejected = SubmissionOutcome::Rejected;
-                self.metrics.submissions.increment(rejected);
+                self.metrics.submissions.increment("rejected");
                 self.recent_answers.add_unanswered(self.uptime());
             }
         })?;

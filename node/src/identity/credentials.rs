@@ -31,7 +31,6 @@ pub(crate) struct Credentials {
     /// This node's name. A certificate of another node is refused.
     name: PeerName,
     transport: Arc<GrpcTransport>,
-    clock: Arc<dyn Clock>,
     metrics: Arc<Metrics>,
     pub(crate) api_identity: TlsIdentity,
     /// The certificate of the peers' listener, and the authority that callers' certificates need.
@@ -61,7 +60,6 @@ impl Credentials {
         config: &Config,
         credentials: &PeerCredentials,
         transport: Arc<GrpcTransport>,
-        clock: Arc<dyn Clock>,
         metrics: Arc<Metrics>,
         secret_policy: SecretFilePolicy,
     ) -> Result<Self, NodeError> {
@@ -75,7 +73,6 @@ impl Credentials {
             api: config.api.clone(),
             peers: config.peers.clone(),
             transport,
-            clock,
             metrics,
             api_identity: TlsIdentity::new(api_certificate),
             peers_identity: TlsIdentity::new(credentials.server.clone()),
@@ -113,7 +110,7 @@ impl Credentials {
 
     fn reload_api(&self) -> Result<u64, NodeError> {
         let (certificate, expires) = tls::load_api(&self.api, SecretFilePolicy::Warn)?;
-        self.check_not_expired(expires, &self.api.certificate)?;
+        check_not_expired(expires, &self.api.certificate)?;
         self.api_identity.replace(certificate);
         Ok(expires)
     }
@@ -126,18 +123,10 @@ impl Credentials {
             let file = &self.peers.certificate;
             return Err(NodeError::credential("peer certificate", file, &reason));
         }
-        self.check_not_expired(credentials.expires_at, &self.peers.certificate)?;
+        check_not_expired(credentials.expires_at, &self.peers.certificate)?;
         self.peers_identity.replace(credentials.server);
         self.transport.renew(&credentials.client);
         Ok(credentials.expires_at)
-    }
-
-    fn check_not_expired(&self, expires: u64, file: &std::path::Path) -> Result<(), NodeError> {
-        if expires > self.clock.seconds().get() {
-            return Ok(());
-        }
-        let reason = "has expired already";
-        Err(NodeError::credential("certificate", file, reason))
     }
 
     fn log_reload(&self, usage: CertificateUse, result: Result<u64, NodeError>) {
@@ -167,6 +156,14 @@ impl FileHashes {
         self.last_tried = current;
         true
     }
+}
+
+fn check_not_expired(expires: u64, file: &std::path::Path) -> Result<(), NodeError> {
+    if expires > Clock::SYSTEM.seconds().get() {
+        return Ok(());
+    }
+    let reason = "has expired already";
+    Err(NodeError::credential("certificate", file, reason))
 }
 
 fn hash_api_files(api: &Api) -> Hash {

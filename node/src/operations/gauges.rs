@@ -3,9 +3,9 @@
 use std::sync::Arc;
 use std::time::Duration;
 
-use crate::telemetry::ReceiptLevel;
 use caucus::Standing;
 use headquarters::Headquarters;
+use receipt::ReceiptLevel;
 use replica::{ReplicaStatus, Role};
 
 use crate::figures::embargo;
@@ -31,9 +31,9 @@ pub(crate) async fn measure(core: &Arc<Core>) {
     let cosigned_size = core.disk.checkpoints.newest_size().get();
     metrics.tree_size.set(applied);
     let sizes = &metrics.checkpoint_size;
-    sizes.set(ReceiptLevel::Receipt, cosigned_size);
+    sizes.set(ReceiptLevel::Receipt.as_str(), cosigned_size);
     let final_size = core.disk.checkpoints.newest_final_size().get();
-    sizes.set(ReceiptLevel::Final, final_size);
+    sizes.set(ReceiptLevel::Final.as_str(), final_size);
     let pending = applied.saturating_sub(cosigned_size);
     metrics.receipts_pending.set(pending);
     let pending_since = core.unix_seconds_at(observe_receipts(core));

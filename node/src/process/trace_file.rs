@@ -18,7 +18,7 @@ use crate::process::clock::Clock;
 pub(crate) struct TraceFile {
     path: PathBuf,
     file: Mutex<File>,
-    clock: Arc<dyn Clock>,
+    clock: Clock,
     node: u64,
     start_number: u64,
 }
@@ -28,7 +28,7 @@ const START_EVENT: &str = r#""event":"started""#;
 impl TraceFile {
     /// Opens the file to append to it, and creates it if absent. The starts in the file are counted to give this one
     /// its number.
-    pub(crate) fn open(path: &Path, node: u64, clock: Arc<dyn Clock>) -> io::Result<Self> {
+    pub(crate) fn open(path: &Path, node: u64, clock: Clock) -> io::Result<Self> {
         let start_count = match std::fs::read_to_string(path) {
             Ok(text) => text.matches(START_EVENT).count(),
             Err(error) if error.kind() == io::ErrorKind::NotFound => 0,
@@ -106,21 +106,14 @@ impl replica::Observer for TracingObserver {
 mod tests {
     use super::*;
 
-    #[derive(Debug)]
-    struct FixedClock;
-
-    impl Clock for FixedClock {
-        fn since_epoch(&self) -> Duration {
-            Duration::from_micros(77)
-        }
-    }
+    const FIXED_CLOCK: Clock = Clock(|| Duration::from_micros(77));
 
     #[test]
     fn a_trace_goes_on_where_it_ended_and_counts_its_starts() {
         let folder = tempfile::tempdir().unwrap();
         let path = folder.path().join("trace.jsonl");
         for _ in 0..2 {
-            let trace = TraceFile::open(&path, 2, Arc::new(FixedClock)).unwrap();
+            let trace = TraceFile::open(&path, 2, FIXED_CLOCK).unwrap();
             trace.write(&Event::Started {
                 applied: None,
                 last: Some(4),
@@ -138,7 +131,7 @@ mod tests {
         let folder = tempfile::tempdir().unwrap();
         let path = folder.path().join("trace");
         let rotated = folder.path().join("trace.1");
-        let trace = TraceFile::open(&path, 2, Arc::new(FixedClock)).unwrap();
+        let trace = TraceFile::open(&path, 2, FIXED_CLOCK).unwrap();
         trace.write(&Event::Leads { term: 3 });
         std::fs::rename(&path, &rotated).unwrap();
         trace.write(&Event::Leads { term: 4 });

@@ -29,33 +29,6 @@ macro_rules! labels {
 }
 
 labels! {
-    /// The result of one call to submit a note.
-    SubmissionOutcome {
-        /// The first report of its unit.
-        Recorded = "recorded",
-        /// The new current report of its unit.
-        Corrected = "corrected",
-        /// Recorded as a rival of the current report.
-        Rival = "rival",
-        /// An earlier report in the current report's own chain, which arrived late.
-        Superseded = "superseded",
-        /// Recorded for a unit that was closed or merged.
-        Stray = "stray",
-        /// Signed long before the night, and recorded as a trial.
-        Trial = "trial",
-        /// A chair's repeat of the report that counts.
-        Repeated = "repeated",
-        /// The same text was recorded before.
-        AlreadyRecorded = "already_recorded",
-        /// An act other than a report took effect.
-        Applied = "applied",
-        Refused = "refused",
-        /// No leader, or no answer in time: the caller does not know the result.
-        Unavailable = "unavailable",
-        /// Refused by a limit before any work was done.
-        Rejected = "rejected",
-    }
-
     /// How a person got or lost access to headquarters.
     DeskAccess {
         /// With a card and its PIN, or with a security key.
@@ -107,14 +80,6 @@ labels! {
         Timeout = "timeout",
         /// A signature line that does not verify.
         Invalid = "invalid",
-    }
-
-    /// The level of a checkpoint.
-    ReceiptLevel {
-        /// A majority of nodes cosigned.
-        Receipt = "receipt",
-        /// The strong quorum and an outside witness cosigned.
-        Final = "final",
     }
 
     /// The callers that share one admission limit.

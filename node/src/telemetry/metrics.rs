@@ -3,8 +3,10 @@
 
 use caucus::{Refusal, Standing};
 use headquarters::Queue;
+use ledger::Effect;
 use prometheus::process_collector::ProcessCollector;
 use prometheus::{Opts, Registry, TextEncoder};
+use receipt::ReceiptLevel;
 use results::{Download, Format};
 
 use crate::telemetry::instruments::{
@@ -13,7 +15,7 @@ use crate::telemetry::instruments::{
 };
 use crate::telemetry::labels::{
     CertificateUse, CosignResult, DeskAccess, ForwardResult, ImageRefusal, Label, Lane, NodeCheck,
-    ReceiptLevel, RejectReason, SubmissionOutcome,
+    RejectReason,
 };
 use crate::telemetry::output;
 
@@ -51,7 +53,7 @@ macro_rules! metrics {
 }
 
 metrics! {
-    submissions: CounterByEnum<SubmissionOutcome> = counter_by("tally_submissions_total", "outcome"),
+    submissions: CounterByName = named_counter("tally_submissions_total", "outcome", &submission_outcomes()),
         "Calls to submit a note, by what became of them.";
     refusals: CounterByName = named_counter("tally_refusals_total", "code", &Refusal::ALL_CODES),
         "Notes refused, by the code of the refusal.";
@@ -112,7 +114,7 @@ metrics! {
         "Voters that answer beyond the majority needed, as this node sees it; negative without a majority.";
     tree_size: Gauge = gauge("tally_tree_size"),
         "Leaves applied.";
-    checkpoint_size: GaugeByEnum<ReceiptLevel> = gauge_by("tally_checkpoint_size", "level"),
+    checkpoint_size: GaugeByName = named_gauge("tally_checkpoint_size", "level", &ReceiptLevel::ALL.map(ReceiptLevel::as_str)),
         "Size of the newest published checkpoint, by level.";
     checkpoint_age: DurationGauge = duration_gauge("tally_checkpoint_age_seconds"),
         "Since the newest checkpoint of receipt level was published.";
@@ -182,6 +184,13 @@ impl Metrics {
         self.output_lines_dropped.add(output::take_dropped_count());
         Ok(TextEncoder::new().encode_to_string(&self.registry.gather())?)
     }
+}
+
+/// The ledger's outcomes; `unavailable` if the caller learns none in time, and `rejected` if a limit came first.
+fn submission_outcomes() -> Vec<&'static str> {
+    let mut outcomes = Effect::ALL.map(Effect::as_str).to_vec();
+    outcomes.extend(["refused", "unavailable", "rejected"]);
+    outcomes
 }
 
 fn export_formats() -> Vec<&'static str> {
@@ -309,11 +318,8 @@ The canary (port 7310) and the backups (port 7320) have their own:
     #[test]
     fn every_series_of_a_closed_set_exists_before_anything_happened() {
         let text = metrics().encode().unwrap();
-        for outcome in SubmissionOutcome::ALL {
-            let series = format!(
-                "tally_submissions_total{{outcome=\"{}\"}} 0",
-                outcome.as_str()
-            );
+        for outcome in submission_outcomes() {
+            let series = format!("tally_submissions_total{{outcome=\"{outcome}\"}} 0");
             assert!(text.contains(&series), "{series}");
         }
         assert!(text.contains("tally_admission_rejected_total{lane=\"read\",reason=\"rate\"} 0"));

@@ -25,24 +25,25 @@ impl<S: State> Inbound<S> {
         from: u64,
         frames: impl Stream<Item = Result<raft::SnapshotFrame, E>> + Send,
     ) -> Result<raft::SnapshotResponse, RefusedMessage> {
-        if from == self.ordinal {
+        if from == self.inner.config.ordinal {
             return Err(Invalid("this node called itself"));
         }
-        let Some(superseded_signal) = self.incoming.begin(from) else {
+        let Some(superseded_signal) = self.inner.incoming.begin(from) else {
             return Err(Invalid("another snapshot is being received"));
         };
         // The stream ends only between frames, so that a write in progress is finished first.
         let frames = frames.take_until(superseded_signal.notified());
         let install = async {
-            let guard = Arc::clone(&self.incoming.slot).lock_owned().await;
-            let state = Arc::clone(&self.state);
+            let guard = Arc::clone(&self.inner.incoming.slot).lock_owned().await;
+            let state = Arc::clone(&self.inner.state);
             // The cluster may have committed more than this, which is all that this node knows of.
-            let last_committed = self.raft.metrics().borrow_watched().local_committed;
+            let last_committed = self.inner.raft.metrics().borrow_watched().local_committed;
             let check = |header| snapshot::check_sent_header(header, from, last_committed);
-            let received = snapshot::receive(state, self.blocking, frames, check).await?;
+            let received =
+                snapshot::receive(state, self.inner.config.executor, frames, check).await?;
             self.install(received, guard).await
         };
-        let result = timeout(self.snapshot_deadline, install).await;
+        let result = timeout(self.inner.config.snapshot_deadline, install).await;
         result.unwrap_or(Err(Invalid("a snapshot that took too long")))
     }
 
@@ -61,8 +62,8 @@ impl<S: State> Inbound<S> {
             meta: received.meta,
             snapshot: received.image,
         };
-        let raft = self.raft.clone();
-        let rng = Arc::clone(&self.rng);
+        let raft = self.inner.raft.clone();
+        let rng = Arc::clone(&self.inner.rng);
         let installing = tokio::spawn(async move {
             let install = raft.install_full_snapshot(vote, snapshot);
             let answer = rng.run_seeded(install).await;
@@ -76,7 +77,7 @@ impl<S: State> Inbound<S> {
             // although those entries may not be on disk yet. The leader relies on them being on
             // disk.
             let index = last.map(|last| last.index);
-            self.watermark.until_durable(index).await;
+            self.inner.watermark.until_durable(index).await;
         }
         Ok(raft::SnapshotResponse {
             vote: Some(wire::encode_vote(&answer.vote)),
@@ -91,16 +92,17 @@ impl<S: State> Inbound<S> {
         request: raft::FetchSnapshotRequest,
     ) -> Result<BoxStream<'static, Result<raft::SnapshotFrame, RefusedMessage>>, RefusedMessage>
     {
-        if from == self.ordinal {
+        if from == self.inner.config.ordinal {
             return Err(Invalid("this node called itself"));
         }
         let build = self.snapshot_covering(request.reach);
-        let built = timeout(self.snapshot_deadline, build).await;
+        let built = timeout(self.inner.config.snapshot_deadline, build).await;
         let snapshot = built.unwrap_or(Err(RefusedMessage::SnapshotNotApplied))?;
         let header = snapshot::header(None, &snapshot.meta);
         let image = snapshot.snapshot;
         let failure = snapshot::ErrorSlot::default();
-        let frames = snapshot::frames(header, image, self.blocking, Arc::clone(&failure));
+        let executor = self.inner.config.executor;
+        let frames = snapshot::frames(header, image, executor, Arc::clone(&failure));
         let failed = stream::once(async move {
             let failed = failure.lock().take();
             failed.map(|error| Err(RefusedMessage::Storage(error.to_string())))
@@ -108,7 +110,7 @@ impl<S: State> Inbound<S> {
         Ok(frames
             .map(Ok)
             .chain(failed.filter_map(futures::future::ready))
-            .take_until(tokio::time::sleep(self.snapshot_deadline))
+            .take_until(tokio::time::sleep(self.inner.config.snapshot_deadline))
             .boxed())
     }
 
@@ -119,19 +121,19 @@ impl<S: State> Inbound<S> {
     ) -> Result<Snapshot<S::Image>, RefusedMessage> {
         let covers = |last: Option<LogId>| last.is_some_and(|last| last.index >= min_index);
         let current = || async {
-            let call = self.rng.run_seeded(self.raft.get_snapshot());
+            let call = self.inner.rng.run_seeded(self.inner.raft.get_snapshot());
             let current = call.await.map_err(|_| RefusedMessage::Stopped)?;
             Ok::<_, RefusedMessage>(current.filter(|snapshot| covers(snapshot.meta.last_log_id)))
         };
         if let Some(snapshot) = current().await? {
             return Ok(snapshot);
         }
-        let mut metrics = self.raft.metrics();
+        let mut metrics = self.inner.raft.metrics();
         if !covers(metrics.borrow_watched().last_applied) {
             return Err(RefusedMessage::SnapshotNotApplied);
         }
-        let trigger = self.raft.trigger();
-        let build = self.rng.run_seeded(trigger.snapshot());
+        let trigger = self.inner.raft.trigger();
+        let build = self.inner.rng.run_seeded(trigger.snapshot());
         build.await.map_err(|_| RefusedMessage::Stopped)?;
         while !covers(metrics.borrow_watched().snapshot) {
             let changed = metrics.changed().await;
@@ -143,7 +145,7 @@ impl<S: State> Inbound<S> {
 
 /// Incoming snapshots, one at a time, because a state has room for only one.
 #[derive(Debug, Default)]
-pub(super) struct IncomingSnapshots {
+pub(crate) struct IncomingSnapshots {
     /// Locked while a snapshot is received, and until it is installed.
     slot: Arc<tokio::sync::Mutex<()>>,
     sender: Mutex<Option<Sender>>,

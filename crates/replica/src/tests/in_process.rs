@@ -90,7 +90,9 @@ impl InProcessCluster {
 
     /// Lets a node be called again.
     pub(crate) fn heal(&self, inbound: Inbound<SimState>) {
-        self.lock().running.insert(inbound.ordinal, inbound);
+        self.lock()
+            .running
+            .insert(inbound.inner.config.ordinal, inbound);
     }
 
     /// Refuses these calls `(from, to)`, and no others.

@@ -42,10 +42,7 @@ pub struct Clocks {
 pub enum Decision {
     /// Save `state` durably, unless it is the one already saved. Then cosign its size and root at
     /// its time, which is never earlier than the one signed last.
-    Sign {
-        state: LastSigned,
-        clock: ClockStatus,
-    },
+    Sign { state: LastSigned },
     /// This node does not have all entries below that size yet: request it again later.
     NotYet,
     /// A larger tree was signed already. The requesting node must catch up first.
@@ -65,15 +62,6 @@ pub enum Decision {
     },
     /// This node's clock is too far ahead of the others' to state a time. Nothing is signed.
     ClockAhead { ahead_seconds: u64 },
-}
-
-/// This node's clock, compared with the time that it signed last.
-#[derive(Clone, Copy, Debug, PartialEq, Eq)]
-pub enum ClockStatus {
-    /// Not before that time.
-    Steady,
-    /// Before that time. The last time is stated again, and an operator should check the clock.
-    WentBack { seconds: u64 },
 }
 
 /// Decides whether a node cosigns the requested tree head, given what it signed last.
@@ -115,7 +103,12 @@ pub fn decide_cosigning(
     if ahead_seconds > MAX_CLOCK_AHEAD_SECONDS {
         return Decision::ClockAhead { ahead_seconds };
     }
-    sign(last, request, clocks.own)
+    let state = LastSigned {
+        size: request.size,
+        root: request.root,
+        time: last.map_or(clocks.own, |last| last.time.max(clocks.own)),
+    };
+    Decision::Sign { state }
 }
 
 /// The upper median: of an even number of clocks, the later of the two in the middle. `None`
@@ -123,20 +116,6 @@ pub fn decide_cosigning(
 pub fn upper_median(clocks: &mut [UnixSeconds]) -> Option<UnixSeconds> {
     clocks.sort_unstable();
     clocks.get(clocks.len() >> 1).copied()
-}
-
-fn sign(last: Option<&LastSigned>, request: &ProposedHead, now: UnixSeconds) -> Decision {
-    let earliest = last.map_or(UnixSeconds::new(0), |last| last.time);
-    let state = LastSigned {
-        size: request.size,
-        root: request.root,
-        time: now.max(earliest),
-    };
-    let clock = match earliest.seconds_since(now) {
-        0 => ClockStatus::Steady,
-        seconds => ClockStatus::WentBack { seconds },
-    };
-    Decision::Sign { state, clock }
 }
 
 #[cfg(test)]
@@ -195,7 +174,6 @@ mod tests {
     fn sign(size: u64, name: &str, time: u64) -> Decision {
         Decision::Sign {
             state: signed(size, name, time),
-            clock: ClockStatus::Steady,
         }
     }
 
@@ -327,8 +305,7 @@ mod tests {
 
     /// The last signature was at NOW.
     #[test]
-    fn a_clock_that_went_back_states_the_last_time_again_and_says_so() {
-        let clock = ClockStatus::WentBack { seconds: 30 };
+    fn a_clock_that_went_back_states_the_last_time_again() {
         check(vec![
             Row {
                 label: "a larger tree",
@@ -337,10 +314,7 @@ mod tests {
                 at_asked: Some("r5"),
                 at_signed: Some("r3"),
                 clocks: (NOW - 30, NOW - 30),
-                decision: Decision::Sign {
-                    state: signed(5, "r5", NOW),
-                    clock,
-                },
+                decision: sign(5, "r5", NOW),
             },
             Row {
                 label: "the same tree",
@@ -349,10 +323,7 @@ mod tests {
                 at_asked: Some("r3"),
                 at_signed: None,
                 clocks: (NOW - 30, NOW),
-                decision: Decision::Sign {
-                    state: signed(3, "r3", NOW),
-                    clock,
-                },
+                decision: sign(3, "r3", NOW),
             },
         ]);
     }

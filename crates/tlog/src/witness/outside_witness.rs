@@ -4,7 +4,7 @@ use alloc::collections::BTreeSet;
 use alloc::vec::Vec;
 
 use crate::merkle::{EMPTY_ROOT, Hash, TreeSize};
-use crate::note::{Algorithm, Checkpoint, Origin, SignedCheckpoint, UnixSeconds, VerifierKey};
+use crate::note::{Algorithm, Origin, SignedCheckpoint, VerifierKey};
 
 use crate::witness::AddCheckpoint;
 
@@ -28,20 +28,6 @@ pub struct Witness {
 pub struct LastSeen {
     pub size: TreeSize,
     pub root: Hash,
-}
-
-#[derive(Clone, Debug, PartialEq, Eq)]
-#[must_use]
-pub enum WitnessDecision {
-    /// Save `seen` durably, then cosign this checkpoint at this time.
-    Cosign {
-        checkpoint: Checkpoint,
-        time: UnixSeconds,
-        /// What to save before the signature is sent.
-        seen: LastSeen,
-    },
-    /// Sign nothing and save nothing.
-    Decline(Decline),
 }
 
 #[derive(Clone, Copy, Debug, PartialEq, Eq, thiserror::Error)]
@@ -121,28 +107,15 @@ impl Witness {
     }
 
     /// Decides whether to cosign the log's checkpoint, given what was seen of the log last. The
-    /// caller must not let two requests for one log be considered at once.
+    /// caller must not let two requests for one log be considered at once, and must save the checkpoint
+    /// durably before it sends the signature.
     pub fn decide_cosigning(
         &self,
         last: Option<&LastSeen>,
         request: &AddCheckpoint,
-        now: UnixSeconds,
-    ) -> WitnessDecision {
-        let checkpoint = request.checkpoint.checkpoint();
-        let result = self
-            .check_signers(&request.checkpoint)
-            .and_then(|()| check_growth(last, request));
-        match result {
-            Ok(()) => WitnessDecision::Cosign {
-                checkpoint: checkpoint.clone(),
-                time: now,
-                seen: LastSeen {
-                    size: checkpoint.size,
-                    root: checkpoint.root,
-                },
-            },
-            Err(decline) => WitnessDecision::Decline(decline),
-        }
+    ) -> Result<(), Decline> {
+        self.check_signers(&request.checkpoint)?;
+        check_growth(last, request)
     }
 
     fn check_signers(&self, signed: &SignedCheckpoint) -> Result<(), Decline> {

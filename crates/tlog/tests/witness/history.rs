@@ -97,7 +97,7 @@ proptest! {
         let mut possible = [true, true];
         for moment in moments {
             match ask(&moment, last.as_ref(), &histories) {
-                Decision::Sign { state, .. } => {
+                Decision::Sign { state } => {
                     prop_assert!(moment.clock <= moment.median + MAX_CLOCK_AHEAD_SECONDS);
                     prop_assert!(state.time.get() >= moment.clock);
                     if let Some(last) = last {
@@ -131,7 +131,7 @@ proptest! {
                 Moment { own_history: 0, asked_history: 0, own_size: LEAVES, size, clock, median: clock };
             let decision = ask(&moment, last.as_ref(), &histories);
             match decision {
-                Decision::Sign { state, .. } => {
+                Decision::Sign { state } => {
                     prop_assert!(size >= largest);
                     largest = size;
                     last = Some(state);

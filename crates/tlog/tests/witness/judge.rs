@@ -2,8 +2,7 @@
 
 use proptest::prelude::*;
 use tlog::witness::{
-    AddCheckpoint, Decline, LastSeen, MAX_REQUEST_BYTES, RequestError, Witness, WitnessDecision,
-    WitnessKeyError,
+    AddCheckpoint, Decline, LastSeen, MAX_REQUEST_BYTES, RequestError, Witness, WitnessKeyError,
 };
 use tlog::{
     Checkpoint, ConsistencyProof, CosignerKey, Frontier, Hash, KeyName, LeafHash, Nodes, Origin,
@@ -108,33 +107,20 @@ fn signed(checkpoint: &Checkpoint, nodes: &[&str]) -> SignedCheckpoint {
 }
 
 fn declined(last: Option<&LastSeen>, request: &AddCheckpoint) -> Decline {
-    match witness().decide_cosigning(last, request, NOW) {
-        WitnessDecision::Decline(decline) => decline,
-        signed @ WitnessDecision::Cosign { .. } => panic!("{signed:?}"),
-    }
+    witness().decide_cosigning(last, request).unwrap_err()
 }
 
 #[test]
 fn a_tree_that_grows_is_cosigned() {
     let tree = Tree::new(9, 9);
-    let checkpoint = tree
-        .request(0, &["n1", "n2"])
-        .checkpoint
-        .checkpoint()
-        .clone();
-    let cosign = WitnessDecision::Cosign {
-        checkpoint,
-        time: NOW,
-        seen: tree.last_seen_at(9),
-    };
     for nodes in [["n1", "n2"].as_slice(), &["n3", "n2"], &["n1", "n2", "n3"]] {
         let first = tree.request(0, nodes);
-        assert_eq!(witness().decide_cosigning(None, &first, NOW), cosign);
+        assert_eq!(witness().decide_cosigning(None, &first), Ok(()));
         for old in 1..=9 {
             let next = tree.request(old, nodes);
             assert_eq!(
-                witness().decide_cosigning(Some(&tree.last_seen_at(old)), &next, NOW),
-                cosign,
+                witness().decide_cosigning(Some(&tree.last_seen_at(old)), &next),
+                Ok(()),
                 "{old}"
             );
         }
@@ -226,9 +212,8 @@ fn a_second_history_is_refused_wherever_it_forks() {
         );
         for old in 1..9 {
             let request = forged.request(old, nodes);
-            let considered =
-                witness().decide_cosigning(Some(&honest.last_seen_at(old)), &request, NOW);
-            let refused = considered == WitnessDecision::Decline(Decline::Inconsistent);
+            let considered = witness().decide_cosigning(Some(&honest.last_seen_at(old)), &request);
+            let refused = considered == Err(Decline::Inconsistent);
             assert_eq!(refused, fork < old, "fork at {fork}, seen {old}");
         }
     }
@@ -253,11 +238,7 @@ fn a_proof_where_there_is_nothing_to_prove_is_refused() {
     );
     // The empty tree has one root only.
     let mut empty = Tree::new(0, 0).request(0, nodes);
-    let considered = witness().decide_cosigning(None, &empty, NOW);
-    assert!(
-        matches!(considered, WitnessDecision::Cosign { .. }),
-        "{considered:?}"
-    );
+    assert_eq!(witness().decide_cosigning(None, &empty), Ok(()));
     let mut checkpoint = empty.checkpoint.checkpoint().clone();
     checkpoint.root = tree.root();
     empty.checkpoint = signed(&checkpoint, nodes);

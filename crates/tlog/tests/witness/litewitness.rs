@@ -4,8 +4,8 @@
 use std::path::{Path, PathBuf};
 
 use serde_json::Value;
-use tlog::witness::{AddCheckpoint, Decline, LastSeen, RequestError, Witness, WitnessDecision};
-use tlog::{Algorithm, CheckpointError, KeyName, NoteError, Origin, UnixSeconds, VerifierKey};
+use tlog::witness::{AddCheckpoint, Decline, LastSeen, RequestError, Witness};
+use tlog::{Algorithm, CheckpointError, KeyName, NoteError, Origin, VerifierKey};
 
 /// The vectors next to the checkout, or below `TALLY_SHARED`.
 fn vectors() -> Value {
@@ -48,15 +48,16 @@ fn nine_requests_of_another_log_are_answered_as_there() {
             }
         };
         assert_eq!(request.to_bytes(), body);
-        match witness.decide_cosigning(last.as_ref(), &request, UnixSeconds::new(1)) {
-            WitnessDecision::Cosign {
-                checkpoint, seen, ..
-            } => {
-                assert_eq!((seen.size, seen.root), (checkpoint.size, checkpoint.root));
-                last = Some(seen);
+        match witness.decide_cosigning(last.as_ref(), &request) {
+            Ok(()) => {
+                let head = request.checkpoint.checkpoint();
+                last = Some(LastSeen {
+                    size: head.size,
+                    root: head.root,
+                });
                 answers.push(200);
             }
-            WitnessDecision::Decline(decline) => {
+            Err(decline) => {
                 if let Decline::WrongOldSize { seen } = decline {
                     assert_eq!(Some(seen), last.map(|last| last.size));
                 }

@@ -186,7 +186,7 @@ impl Node {
         };
         let last = self.last.as_ref().map(|(last, _)| last);
         match decide_cosigning(last, &proposal, &own_roots, &clocks) {
-            Decision::Sign { state, .. } => {
+            Decision::Sign { state } => {
                 let line = self.signers.cosigner.cosign(checkpoint, state.time);
                 let signed = SignedCheckpoint::new(checkpoint.clone(), line.clone());
                 self.last = Some((state, signed));

@@ -11,13 +11,14 @@ use headquarters::{
 use serde_json::{Map, Value, json};
 use xtask::openapi::{Schemas, compare, reference, request_schemas, response_schemas};
 
+use super::description::{Description, Parameter, Schema, TEXT};
+use super::descriptions;
 use crate::figures::timeline::TimelineJson;
 use crate::figures::unit::UnitRow;
 use crate::front::claim::NoteJson;
 use crate::front::policy::Disclosure;
 use crate::headquarters::http::{acts, images, preview, sheets, sign_in};
-use crate::http::route::{Parameter, Route, Schema, TEXT};
-use crate::http::{election, node_status, receipts, routes, submit, units};
+use crate::http::{election, node_status, receipts, submit, units};
 
 #[test]
 fn openapi_file_describes_the_routes() {
@@ -40,7 +41,7 @@ fn openapi_file_has_every_schema_that_it_names() {
 }
 
 fn document_without_schemas() -> Value {
-    let mut paths: Map<String, Value> = routes::all()
+    let mut paths: Map<String, Value> = descriptions::all()
         .map(|route| {
             (
                 route.path.replace('*', ""),
@@ -115,7 +116,7 @@ fn signed_notes() -> Map<String, Value> {
     Map::from_iter(signed)
 }
 
-fn operation(route: &Route) -> Value {
+fn operation(route: &Description) -> Value {
     let in_path = route.path.split('/').filter_map(path_parameter);
     let in_path = in_path.map(|param| parameter("path", param));
     let local = route.policy.needs_current_state().then_some(Parameter {
@@ -179,7 +180,7 @@ fn operation(route: &Route) -> Value {
 }
 
 /// The name of the route's function in generated clients. It follows from the path, so it never changes.
-fn operation_id(route: &Route) -> String {
+fn operation_id(route: &Description) -> String {
     let path = route.path.replace("/v1", "").replace('{', "by/");
     let words = path.split(|character: char| !character.is_ascii_alphanumeric());
     let words = [route.method]

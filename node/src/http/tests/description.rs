@@ -1,28 +1,15 @@
-//! A route for programs: its admission rules, its handler and its description. `tests/openapi.rs` writes the descriptions
-//! into the file that `/v1/openapi.json` serves.
-#![cfg_attr(
-    not(test),
-    expect(dead_code, reason = "only a test reads the descriptions")
-)]
+//! How a route is described. `openapi.rs` writes the descriptions into the file that `/v1/openapi.json` serves.
 
-use std::sync::Arc;
-
-use axum::handler::Handler;
-use axum::routing::{self, MethodRouter};
-use tower_http::CompressionLevel;
-use tower_http::compression::CompressionLayer;
-
-use crate::Core;
 use crate::front::policy::CallPolicy;
 use crate::front::response::JSON;
+use crate::http::routes;
 
 pub(super) const TEXT: &str = "text/plain";
 
 #[derive(Debug, Clone)]
-pub(super) struct Route {
+pub(super) struct Description {
     pub(super) path: &'static str,
     pub(super) policy: CallPolicy,
-    pub(super) handler: MethodRouter<Arc<Core>>,
     pub(super) method: &'static str,
     pub(super) summary: &'static str,
     pub(super) query: Vec<Parameter>,
@@ -60,47 +47,21 @@ pub(super) enum Schema {
     AnyOf(&'static [&'static str]),
 }
 
-impl Route {
-    pub(super) fn get<T: 'static>(
-        path: &'static str,
-        policy: CallPolicy,
-        handler: impl Handler<T, Arc<Core>>,
-    ) -> Self {
-        Self::new("get", path, policy, routing::get(handler))
-    }
-
-    pub(super) fn post<T: 'static>(
-        path: &'static str,
-        policy: CallPolicy,
-        handler: impl Handler<T, Arc<Core>>,
-    ) -> Self {
-        Self::new("post", path, policy, routing::post(handler))
-    }
-
-    fn new(
-        method: &'static str,
-        path: &'static str,
-        policy: CallPolicy,
-        handler: MethodRouter<Arc<Core>>,
-    ) -> Self {
+impl Description {
+    /// Begins the description of the route with this path.
+    pub(super) fn of(path: &'static str) -> Self {
+        let route = routes::for_programs().find(|route| route.path == path);
+        let route = route.unwrap_or_else(|| panic!("no route has the path `{path}`"));
         Self {
             path,
-            policy,
-            handler,
-            method,
+            policy: route.policy,
+            method: route.method,
             summary: "",
             query: Vec::new(),
             request_bodies: Vec::new(),
             responses: Vec::new(),
             security: &[],
         }
-    }
-
-    /// Compresses responses for callers that accept it. Notes shrink to a third, hashes not at all.
-    pub(super) fn compressed(self) -> Self {
-        let layer = CompressionLayer::new().quality(CompressionLevel::Fastest);
-        let handler = self.handler.layer(layer);
-        Self { handler, ..self }
     }
 
     pub(super) fn summary(self, summary: &'static str) -> Self {
