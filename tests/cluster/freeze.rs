@@ -6,7 +6,6 @@ use std::path::{Path, PathBuf};
 use std::time::Duration;
 
 use admin::members::AdminControls;
-use cluster_client::clock::SystemClock;
 use receipt::BuildName;
 use rustix::process::Signal;
 use tests::programs;
@@ -35,7 +34,6 @@ fn controls(stage: &Stage) -> AdminControls<'_> {
         connections: &cluster.connections,
         election: &cluster.election,
         key: cluster.admin_key().unwrap(),
-        clock: SystemClock::start(),
     }
 }
 

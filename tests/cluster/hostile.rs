@@ -6,8 +6,8 @@ use std::sync::Arc;
 use std::time::Duration;
 
 use bytes::Bytes;
-use cluster_client::chair::Report;
 use rustix::process::{Resource, getrlimit, setrlimit};
+use tests::chairs::Report;
 use tests::figures;
 use tests::metrics::metric;
 use tests::stage::Stage;

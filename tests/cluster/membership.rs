@@ -28,7 +28,6 @@ pub(super) fn admin_controls<'d>(
         connections,
         election: &stage.cluster.election,
         key: &stage.keys_of(Role::Admin).unwrap()[admin_index],
-        clock: stage.client.clock,
     }
 }
 
@@ -86,7 +85,7 @@ async fn voters(connections: &Connections) -> BTreeSet<u64> {
 /// Prepares spares 4 and 5 for a cluster of three, and puts a second manifest version into force that names them.
 async fn with_spares(stage: &Stage) -> (Spares, Connections, receipt::Manifest) {
     let folder = stage.folder().join("spares");
-    prepare_and_register(&stage.cluster, &stage.client.clock, &[4, 5], &folder)
+    prepare_and_register(&stage.cluster, &[4, 5], &folder)
         .await
         .unwrap()
 }

@@ -10,6 +10,7 @@ use cluster_client::chair;
 use cluster_client::clock::Clock as _;
 use cluster_client::random::SystemRandom;
 use cluster_client::retry::Courier as _;
+use tests::chairs::Report;
 use tests::figures::TestMeasurements;
 use tests::stage::{LONG_RAFT_TIMEOUTS, Stage};
 use tlog::{Hash, LeafHash};
@@ -58,7 +59,7 @@ async fn add_canary_reports(stage: &Stage, pages: SocketAddr, reports: u64) -> a
     let cluster = &stage.cluster;
     let id = UnitId::parse("canary").unwrap();
     let cells = stage.night.rules.cells().map(|cell| (cell, 0));
-    let mut report = chair::Report::first(id.clone(), Worksheet::new(cells, Vec::new()));
+    let mut report = Report::first(id.clone(), Worksheet::new(cells, Vec::new()));
     if let (200, head) = get(pages, "/v1/units/canary/head").await? {
         let head: serde_json::Value = serde_json::from_str(&head)?;
         report.seq = head["seq"].as_u64().unwrap() + 1;
@@ -72,7 +73,7 @@ async fn add_canary_reports(stage: &Stage, pages: SocketAddr, reports: u64) -> a
             &mut SystemRandom,
             stage.client.clock.unix(),
         );
-        let note = chair::sign_report(header, report.clone(), stage.chair_key(&id)?)?;
+        let note = report.clone().sign(header, stage.chair_key(&id)?)?;
         let carry = async || {
             let send_future =
                 cluster

@@ -12,11 +12,12 @@ use std::sync::atomic::{AtomicBool, AtomicUsize, Ordering};
 use std::time::Duration;
 
 use anyhow::{Context, ensure};
-use cluster_client::chair::{self, Report};
+use cluster_client::chair;
 use cluster_client::random::SeededRandom;
 use futures::stream::{FuturesUnordered, StreamExt};
 use proto::v1;
 use proto::v1::submissions_client::SubmissionsClient;
+use tests::chairs::Report;
 use tests::figures;
 use tests::metrics::metric;
 use tests::stage::Stage;
@@ -191,14 +192,14 @@ impl Junk {
             );
             let report = || Report::first(unit.clone(), sheet.clone());
             // Signed by the unit's chair, then changed by one character.
-            let note = chair::sign_report(header.clone(), report(), stage.chair_key(&unit)?)?;
+            let note = report().sign(header.clone(), stage.chair_key(&unit)?)?;
             let text = String::from_utf8(note.bytes().to_vec())?;
             let changed = text.replacen("time 1\n", "time 2\n", 1);
             ensure!(changed != text, "no time in the note:\n{text}");
             junk.broken.push(changed.into_bytes().into());
             let name = KeyName::parse(&format!("nobody-{n}")).context("a name")?;
             let stranger = SignerKey::from_seed(name, [u8::try_from(n)?; 32]);
-            let note = chair::sign_report(header, report(), &stranger)?;
+            let note = report().sign(header, &stranger)?;
             junk.unknown.push(note.bytes().to_vec().into());
         }
         Ok(junk)

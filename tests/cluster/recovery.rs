@@ -90,8 +90,7 @@ async fn try_recover(
         election: &election,
         key: stage.cluster.admin_key().unwrap(),
     };
-    let clock = cluster_client::clock::SystemClock::start();
-    start.recover(&new_nodes.manifest, copy, &clock).await
+    start.recover(&new_nodes.manifest, copy).await
 }
 
 async fn recover(

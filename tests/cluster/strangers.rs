@@ -197,7 +197,6 @@ async fn resume(stage: &Stage, ordinal: u64, key: &SignerKey) -> Result<v1::Obey
         connections: &stage.cluster.connections,
         election: &stage.cluster.election,
         key,
-        clock: stage.client.clock,
     };
     controls.resume(&format!("n{ordinal}")).await
 }
@@ -236,7 +235,6 @@ async fn a_revoked_administrator_founds_no_successor() {
     let connections = new_nodes.connect().unwrap();
     let fingerprint = stage.cluster.keyed_election.fingerprint;
     let election = Election::open(&new_nodes.bundle, fingerprint).unwrap();
-    let clock = SystemClock::start();
     let begin = async |key| {
         let start = ClusterStart {
             connections: &connections,
@@ -244,7 +242,7 @@ async fn a_revoked_administrator_founds_no_successor() {
             election: &election,
             key,
         };
-        start.recover(&new_nodes.manifest, &copy, &clock).await
+        start.recover(&new_nodes.manifest, &copy).await
     };
     let refused = begin(revoked).await;
     let Err(Error::Refused(refused)) = refused else {

@@ -63,10 +63,7 @@ async fn wipe(stage: &Stage, ordinal: u64) -> String {
 
 fn founding_request(stage: &Stage, incarnations: &BTreeMap<u64, String>) -> v1::InitRequest {
     let founding = stage.cluster.founding_call().unwrap();
-    let clock = cluster_client::clock::SystemClock::start();
-    founding
-        .init_request(members(stage, incarnations), &clock)
-        .unwrap()
+    founding.init_request(members(stage, incarnations)).unwrap()
 }
 
 /// The order of a request, signed by a chair instead of an administrator.

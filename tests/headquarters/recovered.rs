@@ -48,8 +48,7 @@ async fn lose_and_recover(stage: &Stage) -> Recovered {
         election: &election,
         key: stage.cluster.admin_key().unwrap(),
     };
-    let clock = cluster_client::clock::SystemClock::start();
-    let recovery_future = recovery.recover(&new_nodes.manifest, &copy, &clock);
+    let recovery_future = recovery.recover(&new_nodes.manifest, &copy);
     recovery_future.await.unwrap();
     Recovered {
         election,

@@ -15,7 +15,9 @@ use admin::members::{AdminControls, View};
 use cluster_client::connection::Connections;
 use receipt::leaf::{Role, StatedReason};
 use tests::chairs::ReceiptedNote;
-use tests::spares::{Spares, prepare_and_register, signed_successors, wait_until_up};
+use tests::spares::{
+    Spares, prepare_and_register, run_replacement, signed_successors, wait_until_up,
+};
 use tests::stage::Stage;
 
 /// The cluster records six reports. In between its leader is killed, and its successor records a correction. Then a
@@ -89,9 +91,7 @@ async fn replace_node(stage: &Stage, dead: u64) -> (Spares, Connections, Success
     let cluster = &stage.cluster;
     let folder = stage.folder().join("spares");
     let (mut spares, connections, manifest_v2) =
-        prepare_and_register(cluster, &stage.client.clock, &[4], &folder)
-            .await
-            .unwrap();
+        prepare_and_register(cluster, &[4], &folder).await.unwrap();
     spares.start(4).unwrap();
     wait_until_up(cluster, &connections, "n4").await.unwrap();
     let replacement = Replacement {
@@ -105,10 +105,8 @@ async fn replace_node(stage: &Stage, dead: u64) -> (Spares, Connections, Success
         connections: &connections,
         election: &cluster.election,
         key: admins.first().unwrap(),
-        clock: stage.client.clock,
     };
-    controls
-        .replace(&replacement, admins, |_| ())
+    run_replacement(&controls, &replacement, admins)
         .await
         .unwrap();
     let mut successors = replacement.successors.into_iter();

@@ -39,8 +39,11 @@ fn a_correction(laptop: &Laptop<'_>, path: &str, key: &str) {
     let same_answer = laptop.run_json(&correct, 0);
     assert_eq!(same_answer["effect"], "unchanged", "{same_answer}");
     let (unit, worksheet) = laptop.stage.unit(0).unwrap();
-    let sheet =
-        serde_json::to_string(&Sheet::of(&unit, &with_more_attendees(worksheet, 1))).unwrap();
+    let sheet = serde_json::to_string(&Sheet::of_raw(&testkit::raw_sheet(
+        &unit,
+        &with_more_attendees(worksheet, 1),
+    )))
+    .unwrap();
     std::fs::write(path, sheet).unwrap();
     let corrected = laptop.run_json(&correct, 0);
     assert_eq!(corrected["effect"], "corrected", "{corrected}");

@@ -19,7 +19,8 @@ fn submit_report(laptop: &Laptop<'_>, n: usize, folder: &Path, fewer_signed_in: 
         let people: u64 = first.map(|(_, people)| people).sum();
         let lower_attendance = (Cell::total(ColumnId::ATTENDEES), people.saturating_sub(1));
         let worksheet = worksheet.with([lower_attendance]);
-        let sheet = serde_json::to_string(&Sheet::of(&unit, &worksheet)).unwrap();
+        let sheet =
+            serde_json::to_string(&Sheet::of_raw(&testkit::raw_sheet(&unit, &worksheet))).unwrap();
         std::fs::write(&path, sheet).unwrap();
     }
     let path = path.to_str().unwrap();

@@ -5,7 +5,6 @@ use std::time::Duration;
 use admin::auditor;
 use admin::cluster::ClusterStart;
 use admin::members::View;
-use cluster_client::clock::SystemClock;
 use cluster_client::connection::{Connections, NodeAddress};
 use ledger::RuleLevel;
 use proto::v1;
@@ -57,9 +56,7 @@ async fn founding_request(stage: &Stage, start: ClusterStart<'_>) -> v1::InitReq
         api_address: it.api_address,
         incarnation: it.incarnation,
     });
-    start
-        .init_request(members.collect(), &SystemClock::start())
-        .unwrap()
+    start.init_request(members.collect()).unwrap()
 }
 
 /// Kills the new nodes and starts them again, with these lines after their own configuration.
@@ -141,10 +138,9 @@ async fn recovery_is_closed_and_at_the_newest_level_after_every_interruption() {
         key,
     };
     let manifest = election.versions().last().unwrap().manifest();
-    let clock = SystemClock::start();
     wait_for(&stage, connections, |_| true).await;
     let lost = [tlog::leaf_hash(b"a lost note")];
-    start.accept_only(manifest, &lost, &clock).await.unwrap();
+    start.accept_only(manifest, &lost).await.unwrap();
 
     // The stream of leaves ends after each of them. The first run only founds the cluster.
     for count in 0..leaves.len() {
@@ -168,7 +164,7 @@ async fn recovery_is_closed_and_at_the_newest_level_after_every_interruption() {
     }
 
     // The log begins, and all nodes restart before the lost notes are back.
-    start.recover(manifest, &leaves, &clock).await.unwrap();
+    start.recover(manifest, &leaves).await.unwrap();
     let processes = restart(&stage, processes, FULL_DISK).await;
     let all = wait_for(&stage, connections, |it| it.leader > 0).await;
     assert!(
@@ -231,7 +227,7 @@ async fn init_starts_at_the_newest_level_if_the_cluster_was_founded_before() {
     }
     wait_for(&stage, connections, |it| it.leader > 0).await;
 
-    start.initialize(&SystemClock::start()).await.unwrap();
+    start.initialize().await.unwrap();
     let all = wait_for(&stage, connections, |it| it.tree_size == 1).await;
     assert!(
         all.iter()

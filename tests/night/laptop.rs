@@ -40,7 +40,8 @@ impl Laptop<'_> {
 pub(crate) fn write_sheet(stage: &Stage, n: usize, folder: &Path) -> (PathBuf, PathBuf) {
     let (unit, worksheet) = stage.unit(n).unwrap();
     let path = folder.join(format!("{unit}.json"));
-    let sheet = serde_json::to_string(&Sheet::of(&unit, &worksheet)).unwrap();
+    let sheet =
+        serde_json::to_string(&Sheet::of_raw(&testkit::raw_sheet(&unit, &worksheet))).unwrap();
     std::fs::write(&path, sheet).unwrap();
     let key = stage
         .cluster

@@ -316,7 +316,7 @@ fn amend_and_certify(laptop: &Laptop<'_>) {
     let (unit, worksheet) = stage.unit(0).unwrap();
     let late = GroupId::parse("late").unwrap();
     let added = ["early", "hall"].map(|it| (Cell::of(ColumnId::parse(it).unwrap(), &late), 3));
-    let sheet = Sheet::of(&unit, &worksheet.with(added));
+    let sheet = Sheet::of_raw(&testkit::raw_sheet(&unit, &worksheet.with(added)));
     std::fs::write(&path, serde_json::to_string(&sheet).unwrap()).unwrap();
     let path = path.to_str().unwrap();
     let key = key.to_str().unwrap();

@@ -96,7 +96,7 @@ async fn second_entry_does_not_take_the_lead_from_accepted_figures() {
     let path = stage.folder().join("entry.json");
     std::fs::write(
         &path,
-        serde_json::to_string(&Sheet::of(&unit, &true_sheet)).unwrap(),
+        serde_json::to_string(&Sheet::of_raw(&testkit::raw_sheet(&unit, &true_sheet))).unwrap(),
     )
     .unwrap();
     let operator = &key_files(&stage, "operator")[0];

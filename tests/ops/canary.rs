@@ -11,6 +11,7 @@ use cluster_client::clock::{Clock as _, SystemClock};
 use cluster_client::random::SystemRandom;
 use receipt::leaf::Header;
 use testkit::NightSize;
+use tests::chairs::Report;
 use tests::cluster::{Cluster, LogKeys, Spec};
 use tests::ports;
 use tests::process::ChildProcess;
@@ -92,13 +93,13 @@ impl CanaryNight {
         let now = SystemClock::start().unix();
         let mut header = chair::new_header(&self.cluster.election, &mut SystemRandom, now);
         change(&mut header);
-        let first = chair::Report::first(report.unit.clone(), report.worksheet.clone());
-        let note = chair::sign_report(
-            header,
-            first,
-            &self.cluster.keyed_election.units[&report.unit].chair,
-        )
-        .unwrap();
+        let first = Report::first(report.unit.clone(), report.worksheet.clone());
+        let note = first
+            .sign(
+                header,
+                &self.cluster.keyed_election.units[&report.unit].chair,
+            )
+            .unwrap();
         let request =
             reqwest::Client::new().post(format!("http://{}/v1/submissions", self.pages[0]));
         let answer = request.body(note.bytes().to_vec()).send().await.unwrap();

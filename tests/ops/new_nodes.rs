@@ -5,7 +5,6 @@ use std::time::Duration;
 
 use admin::members::AdminControls;
 use admin::members::replace::Replacement;
-use cluster_client::clock::SystemClock;
 use cluster_client::connection::NodeAddress;
 use receipt::leaf::{Role, StatedReason};
 use serde_json::Value;
@@ -21,9 +20,8 @@ const WAIT_LIMIT: Duration = Duration::from_mins(2);
 /// Replaces the third node by a spare. Returns it, with the addresses of the nodes.
 async fn replace_node(night: &CanaryNight) -> (spares::Spares, String) {
     let cluster = &night.cluster;
-    let clock = SystemClock::start();
     let folder = night.path("spares");
-    let prepare_future = spares::prepare_and_register(cluster, &clock, &[4], &folder);
+    let prepare_future = spares::prepare_and_register(cluster, &[4], &folder);
     let (mut spares, connections, manifest) = prepare_future.await.unwrap();
     cluster.kill(3).await.unwrap();
     spares.start(4).unwrap();
@@ -40,11 +38,10 @@ async fn replace_node(night: &CanaryNight) -> (spares::Spares, String) {
         connections: &connections,
         election: &cluster.election,
         key: cluster.admin_key().unwrap(),
-        clock,
     };
     let admins = &cluster.keyed_election.people[&Role::Admin];
     let replace = async || {
-        let replace_future = controls.replace(&replacement, admins, drop);
+        let replace_future = spares::run_replacement(&controls, &replacement, admins);
         Box::pin(replace_future).await.ok()
     };
     cluster.wait("n4", WAIT_LIMIT, replace).await.unwrap();

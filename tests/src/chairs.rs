@@ -5,7 +5,7 @@ use std::path::Path;
 use std::time::Duration;
 
 use anyhow::{Context, bail};
-use caucus::{SubmissionId, UnitId};
+use caucus::{SubmissionId, UnitId, Worksheet};
 use cluster_client::answer::{Effect, Head, NodeRefusal};
 use cluster_client::clock::{Clock, SystemClock};
 use cluster_client::disk::Directory;
@@ -13,10 +13,10 @@ use cluster_client::outbox::{EntryName, Outbox};
 use cluster_client::random::Random;
 use cluster_client::retry::{Delivery, RetrySchedule};
 use cluster_client::{Client, chair};
-use receipt::leaf::{Gate, Scope, StatedReason};
-use receipt::{Leaf, Receipt};
+use receipt::leaf::{Evidence, Gate, Scope, StatedReason};
+use receipt::{Header, Leaf, Receipt};
 use rehearsal::deliver;
-use tlog::{SignedNote, SignerKey, UnixSeconds, sha256};
+use tlog::{LeafHash, NoteError, SignedNote, SignerKey, UnixSeconds, sha256};
 
 /// A schedule with retries that outlast a change of leader.
 pub const PATIENT_RETRIES: RetrySchedule = RetrySchedule {
@@ -26,6 +26,39 @@ pub const PATIENT_RETRIES: RetrySchedule = RetrySchedule {
     first_pause: Duration::from_millis(10),
     longest_pause: Duration::from_millis(40),
 };
+
+/// The contents of a report, without its header.
+#[derive(Debug, Clone)]
+pub struct Report {
+    pub unit: UnitId,
+    /// 1 for the first report of a unit; a correction has the number of the current report plus 1.
+    pub seq: u64,
+    /// The current report, if this one corrects it.
+    pub supersedes: Option<LeafHash>,
+    pub worksheet: Worksheet,
+    /// Photographs of the sheet, by hash.
+    pub evidence: Vec<Evidence>,
+}
+
+impl Report {
+    pub fn first(unit: UnitId, worksheet: Worksheet) -> Report {
+        Report {
+            unit,
+            seq: 1,
+            supersedes: None,
+            worksheet,
+            evidence: Vec::new(),
+        }
+    }
+
+    pub fn sign(self, header: Header, key: &SignerKey) -> Result<SignedNote, NoteError> {
+        let mut submission = chair::first_report(header, &self.unit, self.worksheet);
+        submission.seq = self.seq;
+        submission.supersedes = self.supersedes;
+        submission.figures.evidence = self.evidence;
+        chair::sign(&Leaf::from(submission), &[key])
+    }
+}
 
 /// The connections, clock and outbox that all chairs share.
 #[derive(Debug)]
@@ -58,11 +91,7 @@ pub enum SendResult {
     /// Recorded, with a verified receipt.
     Receipted(Box<ReceiptedNote>),
     /// Not recorded.
-    Refused {
-        refusal: NodeRefusal,
-        /// The unit's current report.
-        head: Option<Head>,
-    },
+    Refused(NodeRefusal),
 }
 
 impl SendResult {
@@ -70,7 +99,7 @@ impl SendResult {
     pub fn expect_receipt(self) -> anyhow::Result<ReceiptedNote> {
         match self {
             Self::Receipted(receipted) => Ok(*receipted),
-            Self::Refused { refusal, .. } => {
+            Self::Refused(refusal) => {
                 bail!("refused ({}): {}", refusal.code, refusal.message)
             }
         }
@@ -82,7 +111,7 @@ impl SendResult {
             Self::Receipted(receipted) => {
                 bail!("recorded as leaf {}", receipted.receipt.index().get())
             }
-            Self::Refused { refusal, .. } => Ok(refusal),
+            Self::Refused(refusal) => Ok(refusal),
         }
     }
 }
@@ -102,19 +131,14 @@ impl ChairClient {
 
     /// Signs a chair's report. The id is derived from `seed`, the unit and the sequence number, so that a night can be
     /// repeated.
-    pub fn sign(
-        &self,
-        report: chair::Report,
-        key: &SignerKey,
-        seed: u64,
-    ) -> anyhow::Result<SignedNote> {
+    pub fn sign(&self, report: Report, key: &SignerKey, seed: u64) -> anyhow::Result<SignedNote> {
         let mut ids = Ids {
             seed,
             unit: report.unit.clone(),
             seq: report.seq,
         };
         let header = chair::new_header(self.inner.election(), &mut ids, self.time);
-        Ok(chair::sign_report(header, report, key)?)
+        Ok(report.sign(header, key)?)
     }
 
     /// Releases all results, starting with the first report. Two publishers sign.
@@ -148,7 +172,7 @@ impl ChairClient {
                 sent_at,
                 receipted_at: self.clock.monotonic(),
             }))),
-            Delivery::Refused { refusal, head, .. } => Ok(SendResult::Refused { refusal, head }),
+            Delivery::Refused { refusal, .. } => Ok(SendResult::Refused(refusal)),
             Delivery::NoReceiptYet(pending) => {
                 let troubles: Vec<String> =
                     pending.failures.values().map(ToString::to_string).collect();

@@ -205,9 +205,7 @@ impl Cluster {
     pub async fn open_log(&self) -> anyhow::Result<()> {
         self.wait_for_answers().await?;
         let start = self.founding_call()?;
-        let clock = SystemClock::start();
-        let init_future = start.initialize(&clock);
-        init_future.await.context("initialize the cluster")?;
+        start.initialize().await.context("initialize the cluster")?;
         self.wait("a leader", START_TIMEOUT, async || self.leader().await)
             .await?;
         Ok(())

@@ -6,11 +6,11 @@ use std::time::Duration;
 
 use anyhow::{Context, ensure};
 use cluster_client::answer::Effect;
-use cluster_client::chair::Report;
 use cluster_client::clock::Clock;
 use futures::stream::{FuturesUnordered, StreamExt};
 use tlog::LeafHash;
 
+use crate::chairs::Report;
 use crate::nightly::is_nightly;
 use crate::stage::Stage;
 

@@ -5,8 +5,8 @@ use std::path::{Path, PathBuf};
 use std::time::Duration;
 
 use admin::certificate::{CertificateAndKey, CertificateAuthority};
-use admin::members::View;
-use admin::members::replace::{Successor, send_successor};
+use admin::members::replace::{Replacement, Successor, send_successor};
+use admin::members::{AdminControls, Error, View};
 use anyhow::{Context, ensure};
 use cluster_client::clock::{Clock, SystemClock};
 use cluster_client::connection::{Connections, NodeAddress};
@@ -14,7 +14,7 @@ use cluster_client::random::{Random, SeededRandom, SystemRandom};
 use receipt::leaf::Role;
 use receipt::{Manifest, NodeId, NodeLine, Policy, VersionStart};
 use setup::{DevCluster, NodeKeys, NodePlan, make_log_key, make_node_keys, successors, write_node};
-use tlog::SignedNote;
+use tlog::{SignedNote, SignerKey};
 
 use crate::cluster::Cluster;
 use crate::process::ChildProcess;
@@ -143,7 +143,6 @@ impl Spares {
 /// Creates spares for a cluster, and puts a second manifest version into force that names them.
 pub async fn prepare_and_register(
     cluster: &Cluster,
-    clock: &SystemClock,
     ordinals: &[u64],
     folder: &Path,
 ) -> anyhow::Result<(Spares, Connections, Manifest)> {
@@ -151,8 +150,22 @@ pub async fn prepare_and_register(
     let connections = spares.connect(cluster)?;
     let first = &cluster.keyed_election.parsed_manifest;
     let second = next_version(cluster, first, &first.nodes, &spares.lines())?;
-    send_successor(&connections, &second, clock).await?;
+    send_successor(&connections, &second).await?;
     Ok((spares, connections, second.manifest))
+}
+
+/// Takes all steps of a replacement, as `tally cluster replace` does.
+pub async fn run_replacement(
+    controls: &AdminControls<'_>,
+    replacement: &Replacement,
+    admins: &[SignerKey],
+) -> Result<(), Error> {
+    let version = controls
+        .begin_replacement(replacement, admins, |_| ())
+        .await?;
+    controls
+        .finish_replacement(replacement, version, |_| ())
+        .await
 }
 
 /// Waits until a node answers.
@@ -197,7 +210,10 @@ pub fn signed_successors(cluster: &Cluster, before: &Manifest) -> anyhow::Result
     let now = SystemClock::start().unix();
     let all = successors(before, 1, &mut SystemRandom, now)?;
     all.into_iter()
-        .map(|one| signed(cluster, one.manifest, one.policies))
+        .map(|one| {
+            let policies = setup::policy_files(&one.manifest);
+            signed(cluster, one.manifest, policies)
+        })
         .collect()
 }
 

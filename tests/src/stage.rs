@@ -13,7 +13,7 @@ use setup::WitnessPlan;
 use testkit::{Night, NightSize};
 use tlog::{LeafHash, SignedNote, SignerKey};
 
-use crate::chairs::{ChairClient, ReceiptedNote, SendResult};
+use crate::chairs::{ChairClient, ReceiptedNote, Report, SendResult};
 use crate::cluster::{Cluster, LogKeys, Spec};
 use crate::net::Network;
 use crate::nightly::is_nightly;
@@ -223,8 +223,7 @@ impl Stage {
     pub fn first_report_note(&self, n: usize) -> anyhow::Result<SignedNote> {
         let (unit, worksheet) = self.unit(n)?;
         let key = self.chair_key(&unit)?;
-        self.client
-            .sign(chair::Report::first(unit, worksheet), key, SEED)
+        self.client.sign(Report::first(unit, worksheet), key, SEED)
     }
 
     /// Sends the first report of the unit with index `n`, until it has its receipt.
@@ -239,7 +238,7 @@ impl Stage {
     pub async fn send_correction(&self, first: &ReceiptedNote) -> anyhow::Result<ReceiptedNote> {
         let (unit, _) = self.unit(0)?;
         let (_, worksheet) = self.unit(1)?;
-        let mut report = chair::Report::first(unit.clone(), worksheet);
+        let mut report = Report::first(unit.clone(), worksheet);
         report.seq = 2;
         report.supersedes = Some(LeafHash::from_hash(*first.receipt.leaf_hash().as_hash()));
         let note = self.client.sign(report, self.chair_key(&unit)?, SEED)?;

@@ -6,7 +6,7 @@ use std::vec::IntoIter;
 use caucus::{
     Cell, ColumnId, CountyId, FindingCode, Roster, Slot, Unit, UnitId, UnitKind, Worksheet,
 };
-use cluster_client::chair::Report;
+use cluster_client::chair::first_report;
 use receipt::leaf::{
     Attest, Channel, ClaimedCell, Decision, Dispute, Enrol, Evidence, Figures, FindingName, Gate,
     KeyPurpose, MediaType, NewCount, Review, Role, Scope, StatedReason, Submission, Void, YesNo,
@@ -304,10 +304,6 @@ fn figures(worksheet: Worksheet) -> Figures {
         worksheet,
         evidence: Vec::new(),
     }
-}
-
-pub(super) fn first_report(header: Header, unit: &UnitId, worksheet: Worksheet) -> Submission {
-    Report::first(unit.clone(), worksheet).with_header(header)
 }
 
 /// The sheet with one more person, who signed in and supported the largest group in both alignments.

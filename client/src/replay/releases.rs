@@ -1,11 +1,11 @@
 //! Replays one published release: the units that it adds report, and their sums are compared with it.
 
 use caucus::{AwardRules, ColumnId, GroupId, Roster, SheetRules, unit_sdes};
+use cluster_client::chair::first_report;
 use receipt::Leaf;
 use spreadsheet::past_results::{InferredSheets, Snapshot, Step, arrivals};
 
 use super::Error;
-use super::generator::first_report;
 use super::replayer::Replayer;
 
 /// Reports the units that a release adds, in the order of their batches. Returns the differences from the

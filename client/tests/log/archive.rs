@@ -65,7 +65,7 @@ async fn an_archive_over_the_wire_is_file_for_file_what_is_served_and_outlives_t
     assert_eq!(contents(copy.path()), contents(source_dir.path()));
     let verified = verify_folder(copy.path(), &fixture);
     assert_eq!(verified.size, TreeSize::new(300));
-    assert_eq!(verified.level, receipt::ReceiptLevel::Receipt);
+    assert_eq!(verified.cosignatures.level, receipt::ReceiptLevel::Receipt);
 }
 
 /// A reader with an earlier checkpoint can continue to read its tree. Each partial file is kept

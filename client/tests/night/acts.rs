@@ -278,8 +278,10 @@ async fn two_operators_report_for_a_chair_on_the_telephone() {
         let Ok(Leaf::Submission(submission)) = Leaf::parse(&note) else {
             panic!("a report")
         };
-        let sheet =
-            cluster_client::sheet::Sheet::of(&submission.unit, &submission.figures.worksheet);
+        let sheet = cluster_client::sheet::Sheet::of_raw(&testkit::raw_sheet(
+            &submission.unit,
+            &submission.figures.worksheet,
+        ));
         let json = serde_json::to_vec(&sheet).unwrap();
         std::fs::write(stage.path().join("sheet.json"), json).unwrap();
         night.keyed_election.units[&submission.unit].vouchers[0].to_string()
@@ -315,7 +317,10 @@ async fn a_second_record_with_an_unreadable_cell_is_taken() {
     let Ok(Leaf::Submission(submission)) = Leaf::parse(&note) else {
         panic!("a report")
     };
-    let sheet = cluster_client::sheet::Sheet::of(&submission.unit, &submission.figures.worksheet);
+    let sheet = cluster_client::sheet::Sheet::of_raw(&testkit::raw_sheet(
+        &submission.unit,
+        &submission.figures.worksheet,
+    ));
     let mut json = serde_json::to_value(&sheet).unwrap();
     json["groups"]["biden"]["final"] = "-".into();
     std::fs::write(stage.path().join("second.json"), json.to_string()).unwrap();
@@ -354,7 +359,10 @@ async fn every_act_reaches_the_log() {
     let Leaf::Submission(report) = Leaf::parse(&stage.record_report(2, 30)).unwrap() else {
         panic!("a report")
     };
-    let mut sheet = cluster_client::sheet::Sheet::of(&report.unit, &report.figures.worksheet);
+    let mut sheet = cluster_client::sheet::Sheet::of_raw(&testkit::raw_sheet(
+        &report.unit,
+        &report.figures.worksheet,
+    ));
     sheet.room.insert("attendees".to_owned(), 61);
     let json = serde_json::to_vec(&sheet).unwrap();
     std::fs::write(stage.path().join("sheet.json"), json).unwrap();

@@ -1,7 +1,7 @@
 //! A night in memory: an election generated from a seed, and the ledger that a cluster would have.
 
 use caucus::{ElectionId, ElectionRules, RawRow, RawWorksheet, Roster, Unit};
-use cluster_client::chair::{self, Report};
+use cluster_client::chair;
 use cluster_client::random::SeededRandom;
 use ledger::{Command, CommandBody, Effect, Memory, Outcome, UnixMillis, View, apply};
 use receipt::{Election, ElectionKind, UnverifiedReceipt};
@@ -114,7 +114,8 @@ impl LedgerNight {
         let now = UnixSeconds::new(OPENS + 60);
         let header = chair::new_header(&self.election, &mut self.random, now);
         let key = &self.keyed_election.units[&unit.id].chair;
-        chair::sign_report(header, Report::first(unit.id, worksheet), key).unwrap()
+        let report = chair::first_report(header, &unit.id, worksheet);
+        chair::sign(&report.into(), &[key]).unwrap()
     }
 
     /// Records a note. Returns its receipt, cosigned by these nodes.

@@ -215,7 +215,10 @@ fn write_chair_files(
     let Ok(Leaf::Submission(submission)) = Leaf::parse(&note) else {
         panic!("a report")
     };
-    let sheet = Sheet::of(&submission.unit, &submission.figures.worksheet);
+    let sheet = Sheet::of_raw(&testkit::raw_sheet(
+        &submission.unit,
+        &submission.figures.worksheet,
+    ));
     let keys = &night.keyed_election.units[&submission.unit];
     std::fs::write(
         folder.join("sheet.json"),

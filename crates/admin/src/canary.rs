@@ -1,13 +1,12 @@
 //! Reports an empty sheet, as a chair would. If no receipt comes, operators know it before the chairs do.
 
-use std::time::Duration;
+use std::time::{Duration, Instant};
 
 use caucus::{Refusal, SubmissionId, Unit, UnitKind, Worksheet};
-use cluster_client::clock::{Clock as _, SystemClock};
-use cluster_client::random::SystemRandom;
 use cluster_client::retry::Delivery;
 use cluster_client::{CliError, CliResult, Client, Exit, OrFail, chair};
-use receipt::Receipt;
+use receipt::leaf::Submission;
+use receipt::{Leaf, Receipt};
 use serde::Serialize;
 use tlog::{LeafHash, SignedNote, SignerKey};
 
@@ -27,7 +26,6 @@ pub struct Reporter<'k> {
     key: &'k SignerKey,
     pub unit: Unit,
     pub client: Client,
-    clock: SystemClock,
 }
 
 /// The report that the next one corrects.
@@ -57,12 +55,7 @@ impl<'k> Reporter<'k> {
                 .why("the canary needs a precinct whose county sends no delegates to the state convention")
                 .advise("`docs/ceremony.md` has the two lines for the roster"));
         }
-        Ok(Self {
-            key,
-            unit,
-            client,
-            clock: SystemClock::start(),
-        })
+        Ok(Self { key, unit, client })
     }
 
     /// Sends the empty sheet as a correction of the previous one, and waits for the receipt. `find_last` asks the nodes
@@ -74,19 +67,19 @@ impl<'k> Reporter<'k> {
         let mut retries_left = 0..MAX_COLLISIONS;
         loop {
             let find = async || find_last(false).await;
-            let last = match poll_until(&self.clock, LEADER_CHANGE_TIMEOUT, find).await {
+            let last = match poll_until(LEADER_CHANGE_TIMEOUT, find).await {
                 Ok(last) => last,
                 // A slow leader confirms no read in time, but chairs still get receipts.
                 Err(failure) => Some(find_last(true).await.ok().flatten().ok_or(failure)?),
             };
             let note = self.sign_next(last)?;
-            let started_at = self.clock.monotonic();
+            let started_at = Instant::now();
             let delivery = self.client.submit_signed(&note).await;
             let is_collision = matches!(&delivery, Delivery::Refused { refusal, .. } if refusal.code == Refusal::IdReuse.code());
             if is_collision && retries_left.next().is_some() {
                 continue;
             }
-            let elapsed = self.clock.monotonic().saturating_sub(started_at);
+            let elapsed = started_at.elapsed();
             return Ok(ReceiptedReport {
                 unit: self.unit.id.to_string(),
                 leaf_index: receipt_of(delivery)?.index().get(),
@@ -108,19 +101,19 @@ impl<'k> Reporter<'k> {
             let advice = "give the key of a precinct that exists only for the canary";
             return Err(CliError::usage(what).advise(advice));
         }
-        let mut header = chair::new_header(election, &mut SystemRandom, self.clock.unix());
+        let mut header = chair::header_now(election);
         let previous = current
             .as_ref()
             .map_or_else(|| election.genesis().as_bytes(), |it| it.hash.as_bytes());
         header.id = SubmissionId::from_bytes(previous.first_chunk().copied().unwrap_or_default());
         let seq = current.as_ref().map_or(1, |it| it.seq.saturating_add(1));
         let empty_sheet = Worksheet::new(rules.cells().map(|cell| (cell, 0)), Vec::new());
-        let report = chair::Report {
+        let report = Submission {
             seq,
             supersedes: current.map(|report| report.hash),
-            ..chair::Report::first(unit.clone(), empty_sheet)
+            ..chair::first_report(header, unit, empty_sheet)
         };
-        chair::sign_report(header, report, self.key)
+        chair::sign(&Leaf::from(report), &[self.key])
             .or_fail(Exit::Failed, "the empty sheet cannot be signed")
     }
 }

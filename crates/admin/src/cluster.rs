@@ -6,7 +6,6 @@ use std::time::Duration;
 
 use cluster_client::answer::NodeFailure;
 use cluster_client::bundle;
-use cluster_client::clock::Clock;
 use cluster_client::connection::{Connections, NodeAddress};
 use cluster_client::request::Admit;
 use proto::v1;
@@ -38,10 +37,10 @@ pub struct ClusterStart<'s> {
 impl ClusterStart<'_> {
     /// Asks every node for its identity, sends the manifest to one of them, and waits until every node
     /// has it as leaf 0. Nodes that already run this election are not changed.
-    pub async fn initialize(&self, clock: &impl Clock) -> Result<(), Error> {
+    pub async fn initialize(&self) -> Result<(), Error> {
         let connections = self.connections;
         let nodes = &self.election.first_version().manifest().nodes;
-        let members = fetch_members(connections, nodes, clock).await?;
+        let members = fetch_members(connections, nodes).await?;
         if !has_started(connections, 1).await {
             // Later versions that were signed before the night have no part in the start.
             let bundle = first_version(self.bundle, self.election.first_version().manifest());
@@ -49,27 +48,22 @@ impl ClusterStart<'_> {
                 bundle: &bundle,
                 ..*self
             };
-            let request = first_start.init_request(members, clock)?;
+            let request = first_start.init_request(members)?;
             admit_founders(connections, &request).await?;
-            check_init_answer(connections, send_start(connections, &request, clock).await)?;
+            check_init_answer(connections, send_start(connections, &request).await)?;
         }
-        self.wait_until_started(1, clock).await
+        self.wait_until_started(1).await
     }
 
     /// Starts the nodes of a recovering version with the recovered leaves. It admits every node, sends
     /// one of them the leaves and then the version, and waits until every node has them. After an
     /// interruption, run it again: it continues.
-    pub async fn recover(
-        &self,
-        manifest: &Manifest,
-        leaves: &[Vec<u8>],
-        clock: &impl Clock,
-    ) -> Result<(), Error> {
+    pub async fn recover(&self, manifest: &Manifest, leaves: &[Vec<u8>]) -> Result<(), Error> {
         let connections = self.connections;
         let size = u64::try_from(leaves.len()).map_or(u64::MAX, |it| it.saturating_add(1));
-        let members = fetch_members(connections, &manifest.nodes, clock).await?;
+        let members = fetch_members(connections, &manifest.nodes).await?;
         if !has_started(connections, size).await {
-            let start = self.init_request(members, clock)?;
+            let start = self.init_request(members)?;
             admit_all(connections, &start).await?;
             let requests = recovery_requests(start, leaves);
             let replay = TIMEOUT_PER_LEAF.saturating_mul(size.try_into().unwrap_or(u32::MAX));
@@ -77,39 +71,30 @@ impl ClusterStart<'_> {
             let answer = connections.ask_one(0, timeout, &requests);
             check_init_answer(connections, answer.await)?;
         }
-        self.wait_until_started(size, clock).await
+        self.wait_until_started(size).await
     }
 
     /// Waits until every node has applied that many leaves.
-    async fn wait_until_started(&self, size: u64, clock: &impl Clock) -> Result<(), Error> {
+    async fn wait_until_started(&self, size: u64) -> Result<(), Error> {
         let poll = async || has_started(self.connections, size).await.then_some(());
         let what = "every node to have the manifest";
-        wait_for(clock, what, FIRST_LEAF_TIMEOUT, poll).await
+        wait_for(what, FIRST_LEAF_TIMEOUT, poll).await
     }
 
     /// Tells the nodes of a recovering version to take only these notes. An empty list lets them take all again.
-    pub async fn accept_only(
-        &self,
-        manifest: &Manifest,
-        notes: &[LeafHash],
-        clock: &impl Clock,
-    ) -> Result<(), Error> {
-        let members = fetch_members(self.connections, &manifest.nodes, clock).await?;
+    pub async fn accept_only(&self, manifest: &Manifest, notes: &[LeafHash]) -> Result<(), Error> {
+        let members = fetch_members(self.connections, &manifest.nodes).await?;
         let hashes = notes.iter().map(|hash| hash.as_bytes().to_vec().into());
         let leaf_hashes = hashes.collect();
         let request = v1::InitRequest {
             refill: Some(v1::Refill { leaf_hashes }),
-            ..self.init_request(members, clock)?
+            ..self.init_request(members)?
         };
         admit_all(self.connections, &request).await
     }
 
     /// The request that starts a node with these members. The order in it is signed now.
-    pub fn init_request(
-        &self,
-        members: Vec<v1::Member>,
-        clock: &impl Clock,
-    ) -> Result<v1::InitRequest, Error> {
+    pub fn init_request(&self, members: Vec<v1::Member>) -> Result<v1::InitRequest, Error> {
         let founders = founders_hash(members.iter().map(|member| Founder {
             ordinal: member.ordinal,
             name: &member.name,
@@ -118,7 +103,7 @@ impl ClusterStart<'_> {
             api_address: &member.api_address,
         }));
         let verb = OrderVerb::FoundCluster(founders);
-        let order = orders::sign(self.election, self.key, clock.unix(), 0, verb)?;
+        let order = orders::sign(self.election, self.key, 0, verb)?;
         Ok(v1::InitRequest {
             bundle: Some(bundle::to_wire(self.bundle)),
             members,
@@ -183,7 +168,6 @@ pub async fn retire_old_nodes(
 async fn fetch_members(
     connections: &Connections,
     nodes: &[NodeLine],
-    clock: &impl Clock,
 ) -> Result<Vec<v1::Member>, Error> {
     let answers = async || {
         let answers = View::fetch(connections).await.nodes.into_iter();
@@ -193,7 +177,7 @@ async fn fetch_members(
         answers.collect::<Result<Vec<_>, _>>()
     };
     // Nodes that were just started may still be opening their databases.
-    let answers = poll_until(clock, STARTUP_TIMEOUT, answers).await?;
+    let answers = poll_until(STARTUP_TIMEOUT, answers).await?;
     let members = answers.into_iter().map(|status| v1::Member {
         ordinal: status.ordinal,
         name: status.node,
@@ -243,13 +227,12 @@ async fn admit_all(connections: &Connections, request: &v1::InitRequest) -> Resu
 async fn send_start(
     connections: &Connections,
     request: &v1::InitRequest,
-    clock: &impl Clock,
 ) -> Result<v1::InitResponse, NodeFailure> {
     let send = async || match connections.ask_one(0, INIT_TIMEOUT, request).await {
         Err(failure) if failure.is_transient() => Err(failure),
         answer => Ok(answer),
     };
-    poll_until(clock, INIT_TIMEOUT, send).await?
+    poll_until(INIT_TIMEOUT, send).await?
 }
 
 /// Reads the answer of the node that starts the cluster. A timeout is no error here: the caller checks

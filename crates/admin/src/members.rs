@@ -21,10 +21,10 @@ pub mod view;
 use std::time::Duration;
 
 use cluster_client::answer::{NodeFailure, NodeRefusal};
-use cluster_client::clock::Clock;
 use cluster_client::connection::{self, NodeAddress};
 use cluster_client::{CliError, Exit};
 use tlog::NoteError;
+use tokio::time::{Instant, sleep};
 
 pub use orders::AdminControls;
 pub use view::View;
@@ -37,14 +37,13 @@ const POLL_INTERVAL: Duration = Duration::from_millis(100);
 
 /// Calls `attempt` until it succeeds, for at most `timeout`. After that, returns its last error.
 pub async fn poll_until<T, E>(
-    clock: &impl Clock,
     timeout: Duration,
     attempt: impl AsyncFn() -> Result<T, E>,
 ) -> Result<T, E> {
-    let deadline = clock.monotonic().saturating_add(timeout);
+    let started_at = Instant::now();
     loop {
         match attempt().await {
-            Err(_) if clock.monotonic() < deadline => clock.sleep(POLL_INTERVAL).await,
+            Err(_) if started_at.elapsed() < timeout => sleep(POLL_INTERVAL).await,
             result => return result,
         }
     }
@@ -52,12 +51,11 @@ pub async fn poll_until<T, E>(
 
 /// Calls `poll` until it returns a value. The error names `what` was waited for.
 pub(crate) async fn wait_for<T>(
-    clock: &impl Clock,
     what: &str,
     timeout: Duration,
     poll: impl AsyncFn() -> Option<T>,
 ) -> Result<T, Error> {
-    let result = poll_until(clock, timeout, async || poll().await.ok_or(())).await;
+    let result = poll_until(timeout, async || poll().await.ok_or(())).await;
     result.map_err(|()| Error::TimedOut {
         what: what.to_owned(),
         timeout,

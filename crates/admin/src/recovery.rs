@@ -9,7 +9,7 @@ mod start;
 use std::path::Path;
 use std::sync::Arc;
 
-use cluster_client::{Advise, CliError, CliResult, Exit, OrFail, bundle};
+use cluster_client::{Advise, CliError, CliResult, Exit, Narrator, OrFail, bundle};
 use receipt::{Bundle, BundledManifest, Election, Fingerprint, Manifest};
 use tlog::{Frontier, Hash, LeafIndex, leaf_hash};
 
@@ -74,6 +74,16 @@ impl LogCopy {
             .advise(advice)?;
         self.election = Arc::new(election);
         Ok(())
+    }
+
+    /// The notes that the copy lacks, in their order.
+    pub fn lost_notes(
+        &self,
+        sources: &SurvivingData,
+        narrator: impl Narrator,
+    ) -> CliResult<Vec<ParsedNote>> {
+        let leaves = &self.leaves;
+        sources.read_notes(&self.bundle, &self.election, leaves, leaves.len(), narrator)
     }
 
     /// The version that continues from this copy. The nodes store the leaves before they can compare them with the

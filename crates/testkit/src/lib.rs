@@ -29,6 +29,7 @@ mod night_kind;
 mod night_size;
 pub mod ports;
 mod program;
+mod raw_sheet;
 mod shared_data;
 
 pub use drill::Random;
@@ -39,6 +40,7 @@ pub use night::{Night, Report};
 pub use night_kind::NightKind;
 pub use night_size::NightSize;
 pub use program::{Program, ProgramOutput};
+pub use raw_sheet::raw_sheet;
 pub use shared_data::{NoSharedData, shared_data};
 pub use spreadsheet::TableError;
 pub use spreadsheet::past_results::PublishedUnit;

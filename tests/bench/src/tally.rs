@@ -22,6 +22,7 @@ use receipt::Election;
 use setup::KeyedElection;
 use testkit::{Night, NightSize};
 use tests::audit;
+use tests::chairs::Report;
 use tests::cluster::{Cluster, LogKeys, Spec};
 use tests::net::Network;
 use tests::process::ChildProcess;
@@ -239,14 +240,14 @@ impl UnitReport {
             other
         };
         self.signed_count += 1;
-        let report = chair::Report {
+        let report = Report {
             seq: self.signed_count,
             supersedes: self.last,
-            ..chair::Report::first(self.unit.clone(), sheet.clone())
+            ..Report::first(self.unit.clone(), sheet.clone())
         };
         let header = chair::new_header(&self.election, &mut self.id_random, self.time);
         let keys = self.keyed_election.units.get(&self.unit);
-        let note = chair::sign_report(header, report, &keys.context("a unit without keys")?.chair)?;
+        let note = report.sign(header, &keys.context("a unit without keys")?.chair)?;
         let leaf = note.leaf_hash();
         self.last = Some(leaf);
         Ok(SignedReport {

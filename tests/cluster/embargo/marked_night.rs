@@ -1,10 +1,10 @@
 //! A small night under embargo, whose figures are easy to recognise.
 
 use caucus::{Cell, ColumnId, UnitId, UnitKind, Worksheet};
-use cluster_client::chair::Report;
 use receipt::Receipt;
 use receipt::leaf::Role;
 use testkit::{Night, NightSize};
+use tests::chairs::Report;
 use tests::stage::Stage;
 use tlog::b64;
 

@@ -331,10 +331,7 @@ async fn spans_have_no_figure(
 async fn new_node_keeps_the_embargo(stage: &Stage) {
     let cluster = &stage.cluster;
     let folder = stage.folder().join("spares");
-    let (mut spares, connections, _) =
-        prepare_and_register(cluster, &stage.client.clock, &[4], &folder)
-            .await
-            .unwrap();
+    let (mut spares, connections, _) = prepare_and_register(cluster, &[4], &folder).await.unwrap();
     spares.start(4).unwrap();
     wait_until_up(cluster, &connections, "n4").await.unwrap();
     admin_controls(stage, &connections, 0)

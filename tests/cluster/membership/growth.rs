@@ -46,9 +46,7 @@ async fn a_cluster_grows_from_one_to_five_and_loses_its_leader() {
     let leader = view.leader().unwrap().status.node.clone();
     all.retain(|line| line.id.as_str() != leader);
     let next = next_version(&stage.cluster, &manifest, &all, &[]).unwrap();
-    send_successor(&connections, &next, &stage.client.clock)
-        .await
-        .unwrap();
+    send_successor(&connections, &next).await.unwrap();
     let admin = admin_controls(&stage, &connections, 0);
     admin.remove_member(&leader).await.unwrap();
     assert_eq!(voters(&connections).await, ordinals(&all));
@@ -75,9 +73,7 @@ async fn grow(stage: &Stage, connections: &Connections, next: &Successor, new_no
             .await
             .unwrap();
     }
-    send_successor(connections, next, &stage.client.clock)
-        .await
-        .unwrap();
+    send_successor(connections, next).await.unwrap();
     let ids: Vec<String> = new_nodes.iter().map(|id| (*id).to_owned()).collect();
     admin.promote(&ids).await.unwrap();
 }

@@ -3,7 +3,7 @@
 use std::collections::BTreeSet;
 use std::time::{Duration, Instant};
 
-use admin::members::replace::{ReplaceStep, Replacement, send_successor};
+use admin::members::replace::{Replacement, send_successor};
 use admin::members::{View, view};
 use cluster_client::connection::Connections;
 use futures::stream::{self, StreamExt};
@@ -55,7 +55,7 @@ async fn a_dead_node_is_replaced_under_load() {
     .await;
     let in_force = steps
         .iter()
-        .any(|(step, _)| *step == ReplaceStep::InForce(3));
+        .any(|(step, _)| step.starts_with("manifest version 3 is in force"));
     assert!(in_force, "{steps:?}");
     let others = (1..=4).filter(|ordinal| *ordinal != dead);
     assert_eq!(voters(&connections).await, others.collect());
@@ -112,9 +112,7 @@ async fn the_next_leader_finishes_a_replacement() {
     lines.retain(|line| line.ordinal != old_node);
     lines.extend(spares.lines().into_iter().filter(|line| line.ordinal == 4));
     let manifest_v3 = next_version(&stage.cluster, &manifest_v2, &lines, &[]).unwrap();
-    send_successor(&connections, &manifest_v3, &stage.client.clock)
-        .await
-        .unwrap();
+    send_successor(&connections, &manifest_v3).await.unwrap();
     assert_eq!(voters(&connections).await, [1, 2, 3].into());
     stage.cluster.kill(leader).await.unwrap();
     spares.start(4).unwrap();
@@ -143,15 +141,22 @@ async fn replace(
     stage: &Stage,
     connections: &Connections,
     replacement: &Replacement,
-) -> (Duration, Vec<(ReplaceStep, Duration)>) {
+) -> (Duration, Vec<(String, Duration)>) {
     let admins = stage.keys_of(Role::Admin).unwrap();
     let admin = admin_controls(stage, connections, 0);
     let started = Instant::now();
     let mut steps = Vec::new();
+    let replacing = async {
+        let mut say = |step: &str| steps.push((step.to_owned(), started.elapsed()));
+        let version = admin
+            .begin_replacement(replacement, admins, &mut say)
+            .await?;
+        admin
+            .finish_replacement(replacement, version, &mut say)
+            .await
+    };
     tokio::select! {
-        replaced = admin.replace(replacement, admins, |step| steps.push((step, started.elapsed()))) => {
-            replaced.unwrap();
-        }
+        replaced = replacing => replaced.unwrap(),
         few = until_too_few_voters(connections) => panic!("only {few:?} vote"),
     }
     (started.elapsed(), steps)

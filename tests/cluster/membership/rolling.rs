@@ -111,24 +111,13 @@ async fn a_rolling_restart_fails_no_report() {
     let ((restarts, total_time, longest), measurements) = under_load(&stage, 4, async |progress| {
         let started = Instant::now();
         let from = stage.client.clock.monotonic();
-        let mut restarts = Vec::new();
-        let restart_future = admin.restart(&plan, |step| {
-            if let restart::RestartStep::Healthy { node, elapsed, .. } = step {
-                restarts.push((node.clone(), elapsed.as_millis()));
-            }
-        });
-        restart_future.await.unwrap();
+        let restarts = admin.restart(&plan, |_| {}).await.unwrap();
         let longest = progress.longest_gap(from, stage.client.clock.monotonic());
         (restarts, started.elapsed(), longest)
     })
     .await;
     assert_eq!(restarts.len(), 3, "{restarts:?}");
-    let first: Vec<&str> = restarts
-        .iter()
-        .take(1)
-        .map(|(node, _)| node.as_str())
-        .collect();
-    assert_ne!(first, [leader.as_str()], "the leader is not the first");
+    assert_ne!(restarts[0].node, leader, "the leader is not the first");
     anstream::println!(
         "figures {{\"scenario\":\"rolling restart\",\"took_ms\":{},\"receipts\":{},\"longest_gap_ms\":{}}} {restarts:?}",
         total_time.as_millis(),
@@ -152,7 +141,7 @@ async fn a_restart_that_fails_stops_at_once() {
     };
     let mut steps = Vec::new();
     let error = admin
-        .restart(&plan, |step| steps.push(step.clone()))
+        .restart(&plan, |step| steps.push(step.to_owned()))
         .await
         .unwrap_err();
     assert!(matches!(error, Error::Command { .. }), "{error}");

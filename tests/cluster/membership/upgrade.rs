@@ -12,7 +12,7 @@ use receipt::leaf::{Role, StatedReason};
 use tests::figures::TestMeasurements;
 use tests::ports;
 use tests::programs;
-use tests::spares::{signed_successors, wait_until_up};
+use tests::spares::{run_replacement, signed_successors, wait_until_up};
 use tests::stage::Stage;
 
 use super::{admin_controls, every_receipt_verifies, follower, under_load, voters, with_spares};
@@ -98,7 +98,7 @@ async fn a_node_of_the_released_version_is_replaced() {
     };
     let admin = admin_controls(&stage, &connections, 0);
     let admins = stage.keys_of(Role::Admin).unwrap();
-    admin.replace(&replacement, admins, |_| ()).await.unwrap();
+    run_replacement(&admin, &replacement, admins).await.unwrap();
     let others = (1..=4).filter(|ordinal| *ordinal != dead);
     assert_eq!(voters(&connections).await, others.collect());
     stage.send_report(0).await.unwrap();

@@ -18,7 +18,7 @@ use testkit::Program;
 use tests::net::Network;
 use tests::net::filter::Filter;
 use tests::net::link::Link;
-use tests::spares::{Spares, next_version, signed_successors};
+use tests::spares::{Spares, next_version, run_replacement, signed_successors};
 use tests::stage::Stage;
 use tokio::time::{Instant, sleep, timeout};
 
@@ -189,7 +189,7 @@ impl Lab {
         if !spares.lines().is_empty() {
             let first = &cluster.keyed_election.parsed_manifest;
             let second = next_version(cluster, first, &first.nodes, &spares.lines())?;
-            send_successor(&self.connections, &second, &self.stage.client.clock).await?;
+            send_successor(&self.connections, &second).await?;
             self.manifest.replace(second.manifest);
         }
         Ok(())
@@ -379,7 +379,7 @@ impl Lab {
         };
         let admins = self.stage.keys_of(Role::Admin).unwrap();
         let controls = admin_controls(&self.stage, &self.connections, 0);
-        while let Err(error) = Box::pin(controls.replace(&replacement, admins, drop)).await {
+        while let Err(error) = Box::pin(run_replacement(&controls, &replacement, admins)).await {
             println!("  the replacement is run again: {error}");
             sleep(Duration::from_millis(500)).await;
         }

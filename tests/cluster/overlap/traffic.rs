@@ -7,13 +7,13 @@ use std::time::Duration;
 
 use anyhow::{Context, bail, ensure};
 use cluster_client::Client;
-use cluster_client::chair::Report;
 use cluster_client::connection::Connections;
 use cluster_client::retry::Delivery;
 use futures::future::{join_all, try_join_all};
 use proto::v1;
 use receipt::Receipt;
 use receipt::leaf::{Evidence, MediaType};
+use tests::chairs::Report;
 use tests::history::{Op, OperationKind, WriteOutcome};
 use tests::load::longest_gap;
 use tests::stage::{Stage, with_more_attendees};

@@ -11,7 +11,6 @@ use std::path::PathBuf;
 
 use admin::cluster::ClusterStart;
 use clap::{Args, Subcommand};
-use cluster_client::clock::SystemClock;
 use cluster_client::connection::NodeAddress;
 use receipt::Fingerprint;
 use serde::Serialize;
@@ -162,10 +161,9 @@ impl InitCluster {
             election: &verified_election.election,
             key: &key,
         };
-        let clock = SystemClock::start();
         let roster = verified_election.election.latest_version().roster();
         let progress = Progress::for_precincts(output, "the nodes are loading", roster);
-        start.initialize(&clock).await?;
+        start.initialize().await?;
         drop(progress);
         let election = verified_election.election.id().as_str();
         let fingerprint = Fingerprint::of(*verified_election.election.genesis()).to_string();

@@ -110,6 +110,7 @@ impl StartRecovery {
         let copy = open_copy(&self.remote.bundle_flags, self.from.as_deref())?;
         let manifest = copy.continuing_version()?;
         let key = self.admin_key.open(output)?;
+        let notes = copy.lost_notes(&sources, output)?;
         let connections = self.remote.network.connect()?.reading_with(&key);
         let connections = connections.with_patience(LONG_PATIENCE);
         if let Some(folder) = &self.run_nodes {
@@ -118,10 +119,11 @@ impl StartRecovery {
         let out = self.out.unwrap_or_else(|| outbox.join("recovered"));
         let roster = copy.election.latest_version().roster();
         let name = |note: &ParsedNote| refill::note_name(note, roster, output);
-        let recovering = recovery::start(&copy, &connections, &key, &sources, &out, output, name);
+        let progress = show_progress(output, &connections, copy.leaves.len(), notes.len());
+        let recovering = recovery::start(&copy, &connections, &key, notes, &out, output, name);
         let mut recovered = tokio::select! {
             result = Box::pin(recovering) => result?,
-            never = Box::pin(show_progress(output, &connections, copy.leaves.len())) => match never {},
+            never = Box::pin(progress) => match never {},
         };
         if let Some(hashes) = &recovered.reported_images {
             restore::save_reported_photographs(&outbox, &copy.election, hashes)?;
@@ -138,8 +140,13 @@ impl StartRecovery {
 const POLL_INTERVAL: Duration = Duration::from_secs(2);
 
 /// Shows how the log of the new nodes grows: first by the copy, then by the lost entries.
-async fn show_progress(output: Output, connections: &Connections, copy_size: usize) -> Infallible {
-    if copy_size < progress::MIN_ITEMS {
+async fn show_progress(
+    output: Output,
+    connections: &Connections,
+    copy_size: usize,
+    lost_count: usize,
+) -> Infallible {
+    if copy_size.max(lost_count) < progress::MIN_ITEMS {
         std::future::pending::<()>().await;
     }
     let mut import = Some(Progress::start(output, "restoring", copy_size, "entries"));
@@ -154,7 +161,11 @@ async fn show_progress(output: Output, connections: &Connections, copy_size: usi
         // The recovering version follows the copy.
         if let Some(count) = size.checked_sub(copy_size.saturating_add(1)) {
             drop(import.take());
-            output.say(&format!("sending lost entries again: {count} recorded"));
+            // Amendments make the log grow too, and some lost acts are left to their signers.
+            let count = count.min(lost_count);
+            output.say(&format!(
+                "sending lost entries again: {count} of {lost_count} recorded"
+            ));
         } else if let Some(progress) = &import {
             progress.set_done(size);
         }
@@ -167,10 +178,8 @@ fn text(recovered: &Recovered) -> String {
         0 => String::new(),
         count => format!("lost amendments that are in force again: {count}\n"),
     };
-    let headquarters =
-        HEADQUARTERS_ADVICE.replace("{photographs}", &recovered.photographs.to_string());
     format!(
-        "{} continues from {} entries on {} nodes; {refill}\n{amendments}{}\n{headquarters}",
+        "{} continues from {} entries on {} nodes; {refill}\n{amendments}{}\n{HEADQUARTERS_ADVICE}",
         recovered.origin, recovered.leaves, recovered.nodes, recovered.publication
     )
 }
@@ -184,7 +193,7 @@ new cards with the same numbers with `tally headquarters cards`
   mailed photographs: start the mailbox program; it brings every message again whose sheet is not in the log
   photographs from chairs' pages: `tally headquarters restore --images DIR --card-file mailbox.card`, with a copy of the folder \
 `images` of any old node
-  the {photographs} photographs that reports name: copy that folder into the data directory of each new node
+  photographs that reports name: copy that folder into the data directory of each new node
 this data is lost: waiting calls, unfinished sheets, readings without a second reader, security keys, and the admission of \
 people without a card";
 

@@ -215,7 +215,7 @@ pub(crate) async fn deliver(
             }
             Ok(result)
         }
-        Delivery::Refused { refusal, node, .. } => {
+        Delivery::Refused { refusal, node } => {
             outbox.mark_refused(name, &refusal)?;
             Ok(refused_result(result, refusal, note, node, connections))
         }

@@ -8,11 +8,9 @@ use std::sync::Arc;
 
 use caucus::{ElectionRules, GroupId, Roster, Unit, UnitId};
 use clap::Args;
-use cluster_client::clock::{Clock as _, SystemClock};
 use cluster_client::connection::Connections;
 use cluster_client::disk::Directory;
 use cluster_client::outbox::Outbox;
-use cluster_client::random::SystemRandom;
 use cluster_client::{Client, chair, shell};
 use proto::v1::{ActEffect, ActToSign, Warning};
 use receipt::leaf::{KeyReference, StatedReason};
@@ -85,7 +83,6 @@ pub(crate) struct SigningSession {
     pub(crate) connections: Option<Connections>,
     pub(crate) outbox: Outbox<Directory>,
     is_reachable: bool,
-    clock: SystemClock,
 }
 
 impl SignerFlags {
@@ -144,14 +141,13 @@ impl SendOptions {
             connections,
             outbox,
             is_reachable,
-            clock: SystemClock::start(),
         })
     }
 }
 
 impl SigningSession {
     pub(crate) fn new_header(&self) -> Header {
-        chair::new_header(&self.election, &mut SystemRandom, self.clock.unix())
+        chair::header_now(&self.election)
     }
 
     pub(crate) fn first_key(&self) -> CliResult<&SignerKey> {

@@ -6,8 +6,6 @@ use std::time::Duration;
 
 use cluster_client::answer::NodeRefusal;
 use cluster_client::chair;
-use cluster_client::clock::Clock as _;
-use cluster_client::random::SystemRandom;
 use futures::future::join_all;
 use receipt::{AllowedBuilds, BuildFreeze, BuildName};
 use tlog::SignedNote;
@@ -66,12 +64,12 @@ impl AdminControls<'_> {
             Err(Error::Refused(refusal)) if refusal.code == "overtaken" => Err(refusal),
             result => Ok(result),
         };
-        let outcome = poll_until(&self.clock, Duration::from_secs(2), send).await;
+        let outcome = poll_until(Duration::from_secs(2), send).await;
         outcome.map_err(Error::Refused)?
     }
 
     async fn send_to_all(&self, view: &View, builds: AllowedBuilds) -> Result<FreezeResult, Error> {
-        let header = chair::new_header(self.election, &mut SystemRandom, self.clock.unix());
+        let header = chair::header_now(self.election);
         let freeze = BuildFreeze { header, builds };
         let text = freeze.text();
         let note = SignedNote::assemble(&text, vec![self.key.sign(&text)])?;

@@ -4,9 +4,7 @@
 use std::time::Duration;
 
 use cluster_client::answer::NodeFailure;
-use cluster_client::clock::{Clock, SystemClock};
 use cluster_client::connection::Connections;
-use cluster_client::random::SystemRandom;
 use cluster_client::request::Request;
 use cluster_client::{bundle, chair};
 use proto::v1;
@@ -29,7 +27,6 @@ pub struct AdminControls<'d> {
     pub connections: &'d Connections,
     pub election: &'d Election,
     pub key: &'d SignerKey,
-    pub clock: SystemClock,
 }
 
 impl AdminControls<'_> {
@@ -70,8 +67,7 @@ impl AdminControls<'_> {
         expected_state: u64,
         verb: OrderVerb,
     ) -> Result<v1::Obeyed, Error> {
-        let now = self.clock.unix();
-        let note = sign(self.election, self.key, now, expected_state, verb)?;
+        let note = sign(self.election, self.key, expected_state, verb)?;
         self.send_note(node, &note).await
     }
 
@@ -124,7 +120,7 @@ impl AdminControls<'_> {
                 result => Ok(result.map(Some)),
             }
         };
-        poll_until(&self.clock, LEADER_CHANGE_TIMEOUT, order).await?
+        poll_until(LEADER_CHANGE_TIMEOUT, order).await?
     }
 
     /// Admits a node with an empty directory, without a vote. It sends an order to the leader, and then
@@ -264,7 +260,7 @@ impl AdminControls<'_> {
             let view = View::fetch(self.connections).await;
             view.leader().map(drop).map(|()| view)
         };
-        poll_until(&self.clock, LEADER_CHANGE_TIMEOUT, poll).await
+        poll_until(LEADER_CHANGE_TIMEOUT, poll).await
     }
 
     /// Looks at the cluster until `extract` returns a value.
@@ -275,7 +271,7 @@ impl AdminControls<'_> {
         extract: impl Fn(&View) -> Option<T>,
     ) -> Result<T, Error> {
         let poll = async || extract(&View::fetch(self.connections).await);
-        wait_for(&self.clock, what, timeout, poll).await
+        wait_for(what, timeout, poll).await
     }
 }
 
@@ -291,13 +287,13 @@ fn ordinal_of(election: &Election, id: &str) -> Option<u64> {
 pub(crate) fn sign(
     election: &Election,
     key: &SignerKey,
-    now: UnixSeconds,
     expected_value: u64,
     verb: OrderVerb,
 ) -> Result<SignedNote, NoteError> {
+    let header = chair::header_now(election);
     let order = Order {
-        header: chair::new_header(election, &mut SystemRandom, now),
-        expires_at: UnixSeconds::new(now.get().saturating_add(VALID_SECONDS)),
+        expires_at: UnixSeconds::new(header.time.get().saturating_add(VALID_SECONDS)),
+        header,
         expected_value,
         verb,
     };

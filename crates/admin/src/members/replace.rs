@@ -15,10 +15,8 @@ use std::sync::Arc;
 use std::time::Duration;
 
 use caucus::Refusal;
-use cluster_client::clock::Clock;
 use cluster_client::connection::Connections;
 use cluster_client::disk::files_with_extension;
-use cluster_client::random::SystemRandom;
 use cluster_client::retry::Delivery;
 use cluster_client::{Client, chair};
 use proto::v1;
@@ -52,16 +50,6 @@ pub struct Successor {
     pub manifest: Manifest,
     pub note: SignedNote,
     pub files: Vec<Vec<u8>>,
-}
-
-#[derive(Debug, Clone, Copy, PartialEq, Eq)]
-pub enum ReplaceStep {
-    Joining,
-    CaughtUp,
-    InForce(u64),
-    /// The spare has a vote, and the old node has none.
-    Voting,
-    Ready,
 }
 
 impl Successor {
@@ -103,35 +91,50 @@ impl Successor {
 }
 
 impl AdminControls<'_> {
-    /// Replaces a node. `signers` are the administrators who activate the version: at least two.
-    pub async fn replace(
+    /// Steps 1 to 3. `signers` are the administrators who activate the version: at least two. Returns its number.
+    pub async fn begin_replacement(
         &self,
         replacement: &Replacement,
         signers: &[SignerKey],
-        mut on_step: impl FnMut(ReplaceStep),
-    ) -> Result<(), Error> {
+        mut say: impl FnMut(&str),
+    ) -> Result<u64, Error> {
+        let old_node = &replacement.old_node;
         let spare = &replacement.spare;
-        on_step(ReplaceStep::Joining);
+        say(&format!("{spare} joins and receives the log"));
         self.add_member(spare).await?;
         self.wait_caught_up(spare, REPLAY_TIMEOUT).await?;
-        on_step(ReplaceStep::CaughtUp);
-        let manifest = self.put_in_force(replacement, signers).await?;
-        on_step(ReplaceStep::InForce(manifest.version));
-        self.wait_for_vote(replacement).await?;
-        on_step(ReplaceStep::Voting);
+        say(&format!("{spare} has caught up"));
+        let version = self.put_in_force(replacement, signers).await?;
+        say(&format!(
+            "manifest version {version} is in force: receipts count {spare}, not {old_node}"
+        ));
+        Ok(version)
+    }
+
+    /// Waits for steps 4 and 5, which the nodes take by themselves.
+    pub async fn finish_replacement(
+        &self,
+        replacement: &Replacement,
+        version: u64,
+        mut say: impl FnMut(&str),
+    ) -> Result<(), Error> {
+        let old_node = &replacement.old_node;
+        let spare = &replacement.spare;
+        self.wait_for_vote(old_node, spare).await?;
+        say(&format!(
+            "{spare} is a full member of the cluster, and {old_node} is removed"
+        ));
         self.wait_for_view(&format!("`{spare}` to be ready"), READY_TIMEOUT, |view| {
             view.node(spare).ok()?.status.ready.then_some(())
         })
         .await?;
-        self.wait_until_provable(manifest.version).await?;
-        on_step(ReplaceStep::Ready);
+        self.wait_until_provable(version).await?;
+        say(&format!("{spare} is ready"));
         Ok(())
     }
 
     /// Waits until the spare votes and the old node does not. The leader arranges this.
-    async fn wait_for_vote(&self, replacement: &Replacement) -> Result<(), Error> {
-        let old_node = &replacement.old_node;
-        let spare = &replacement.spare;
+    async fn wait_for_vote(&self, old_node: &str, spare: &str) -> Result<(), Error> {
         let poll = async || {
             let view = self.wait_for_leader().await?;
             let leader = view.leader()?;
@@ -144,7 +147,7 @@ impl AdminControls<'_> {
                 timeout: READY_TIMEOUT,
             })
         };
-        poll_until(&self.clock, READY_TIMEOUT, poll).await
+        poll_until(READY_TIMEOUT, poll).await
     }
 
     /// Waits until the nodes can show others that the version is in force. This needs signatures of nodes
@@ -155,7 +158,7 @@ impl AdminControls<'_> {
             (election.latest_version().manifest().version >= version).then_some(())
         };
         let what = format!("the nodes to show that version {version} is in force");
-        wait_for(&self.clock, &what, READY_TIMEOUT, poll).await
+        wait_for(&what, READY_TIMEOUT, poll).await
     }
 
     /// Records the version that counts the spare and not the old node, unless such a version is in force
@@ -164,7 +167,7 @@ impl AdminControls<'_> {
         &self,
         replacement: &Replacement,
         signers: &[SignerKey],
-    ) -> Result<Manifest, Error> {
+    ) -> Result<u64, Error> {
         let old_node = &replacement.old_node;
         let spare = &replacement.spare;
         let has_node =
@@ -174,7 +177,7 @@ impl AdminControls<'_> {
         let (_, election) = self.fetch_bundle().await?;
         let current = election.latest_version();
         if is_swap(current.manifest()) {
-            return Ok(current.manifest().clone());
+            return Ok(current.manifest().version);
         }
         let mut successors = replacement.successors.iter();
         let successor = successors.find(|next| {
@@ -186,14 +189,14 @@ impl AdminControls<'_> {
             version: current.manifest().version,
         })?;
         // A version that was activated earlier needs no second activation.
-        match send_successor(self.connections, successor, &self.clock).await {
+        match send_successor(self.connections, successor).await {
             Err(Error::Refused(refusal)) if refusal.code == Refusal::NotActivated.code() => {
                 self.activate(replacement, successor, signers).await?;
-                send_successor(self.connections, successor, &self.clock).await?;
+                send_successor(self.connections, successor).await?;
             }
             result => result?,
         }
-        Ok(successor.manifest.clone())
+        Ok(successor.manifest.version)
     }
 
     async fn activate(
@@ -203,7 +206,7 @@ impl AdminControls<'_> {
         signers: &[SignerKey],
     ) -> Result<(), Error> {
         let leaf = Leaf::Activate(Activate {
-            header: chair::new_header(self.election, &mut SystemRandom, self.clock.unix()),
+            header: chair::header_now(self.election),
             manifest: successor.note.text_hash(),
             reason: replacement.reason.clone(),
         });
@@ -229,17 +232,13 @@ impl AdminControls<'_> {
 
 /// Sends a version to the first node that answers. It tries again, because an election may be under way;
 /// the same bytes are the same leaf.
-pub async fn send_successor(
-    connections: &Connections,
-    successor: &Successor,
-    clock: &impl Clock,
-) -> Result<(), Error> {
+pub async fn send_successor(connections: &Connections, successor: &Successor) -> Result<(), Error> {
     let request = v1::SucceedRequest {
         manifest: successor.note.bytes().to_vec().into(),
         files: successor.files.iter().cloned().map(Into::into).collect(),
     };
     let send = async || connections.ask_any(&request).await;
-    match poll_until(clock, LEAF_TIMEOUT, send).await?.result {
+    match poll_until(LEAF_TIMEOUT, send).await?.result {
         Some(v1::succeed_response::Result::LeafIndex(_)) => Ok(()),
         Some(v1::succeed_response::Result::Refused(refusal)) => Err(refusal.into()),
         None => Err(Error::EmptyAnswer),

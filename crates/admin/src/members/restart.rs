@@ -5,10 +5,10 @@
 //! log, and every other node must be healthy. So there is never more than one node down.
 
 use std::collections::BTreeSet;
-use std::time::Duration;
+use std::time::{Duration, Instant};
 
-use cluster_client::clock::Clock;
 use cluster_client::shell;
+use serde::Serialize;
 use tokio::process::Command;
 
 use super::view::{self, RespondingNode, View};
@@ -33,17 +33,12 @@ impl Restart {
     }
 }
 
-#[derive(Debug, Clone, PartialEq, Eq)]
-pub enum RestartStep {
-    /// A node takes no more submissions and does not lead.
-    Drained(String),
-    Restarted(String),
-    Healthy {
-        node: String,
-        /// The time since the drain.
-        elapsed: Duration,
-        version: String,
-    },
+#[derive(Debug, Serialize)]
+pub struct RestartedNode {
+    pub node: String,
+    pub version: String,
+    /// The time from the drain until the node was healthy.
+    pub took_ms: u128,
 }
 
 #[derive(Debug, Clone, Copy, PartialEq, Eq)]
@@ -60,15 +55,15 @@ impl AdminControls<'_> {
     pub async fn restart(
         &self,
         restart: &Restart,
-        mut on_step: impl FnMut(&RestartStep),
-    ) -> Result<(), Error> {
+        mut say: impl FnMut(&str),
+    ) -> Result<Vec<RestartedNode>, Error> {
         let what = "every node to be healthy before the first is restarted";
         if restart.other_nodes == OtherNodes::Healthy {
             let poll = async || {
                 let view = &View::fetch_with_self_test(self.connections).await;
                 (restart.targets_only_safe_node(view) || all_healthy(view)).then_some(())
             };
-            wait_for(&self.clock, what, restart.timeout, poll).await?;
+            wait_for(what, restart.timeout, poll).await?;
         }
         let view = self.wait_for_leader().await?;
         let members = view.leader()?.status.members.iter();
@@ -82,16 +77,16 @@ impl AdminControls<'_> {
         for id in &remaining {
             self.unique_node(&view, id).await?;
         }
+        let mut restarted = Vec::new();
         while let Some(first) = remaining.first() {
             let view = self.wait_for_leader().await?;
             let leader = view.leader()?.status.node.clone();
             let follower = remaining.iter().find(|id| **id != leader);
             let next = follower.unwrap_or(first).clone();
-            self.restart_one(&view, &next, restart, &mut on_step)
-                .await?;
+            restarted.push(self.restart_one(&view, &next, restart, &mut say).await?);
             remaining.remove(&next);
         }
-        Ok(())
+        Ok(restarted)
     }
 
     async fn restart_one(
@@ -99,20 +94,22 @@ impl AdminControls<'_> {
         view: &View,
         id: &str,
         restart: &Restart,
-        on_step: &mut impl FnMut(&RestartStep),
-    ) -> Result<(), Error> {
+        say: &mut impl FnMut(&str),
+    ) -> Result<RestartedNode, Error> {
         let node = self.unique_node(view, id).await?;
         let old_run = node.status.run;
         let command = command_for(&restart.command, node);
-        let started_at = self.clock.monotonic();
+        let started_at = Instant::now();
         self.drain(id).await?;
-        on_step(&RestartStep::Drained(id.to_owned()));
+        say(&format!("{id} is drained"));
         if let Err(error) = run_command(id, &command).await {
             // The node may still run as before. If so, it is needed.
             let _ = self.resume(id).await;
             return Err(error);
         }
-        on_step(&RestartStep::Restarted(id.to_owned()));
+        say(&format!(
+            "{id}: the command has ended; waiting until the node is healthy"
+        ));
         let what = format!("`{id}` to restart and every node to be healthy");
         let poll = async || {
             // A test waits for a node that is down, so it runs only once this one is back.
@@ -127,20 +124,24 @@ impl AdminControls<'_> {
             };
             is_healthy.then(|| node.version.clone())
         };
-        let version = wait_for(&self.clock, &what, restart.timeout, poll).await;
-        if version.is_err() {
+        let outcome = wait_for(&what, restart.timeout, poll).await;
+        if outcome.is_err() {
             // The command may have succeeded without restarting the node.
             let view = View::fetch(self.connections).await;
             if view.node(id).is_ok_and(|node| node.status.draining) {
                 let _ = self.resume(id).await;
             }
         }
-        on_step(&RestartStep::Healthy {
+        let version = outcome?;
+        let took_ms = started_at.elapsed().as_millis();
+        say(&format!(
+            "{id} is healthy after {took_ms} ms, version {version}"
+        ));
+        Ok(RestartedNode {
             node: id.to_owned(),
-            elapsed: self.clock.monotonic().saturating_sub(started_at),
-            version: version?,
-        });
-        Ok(())
+            version,
+            took_ms,
+        })
     }
 
     /// The node with this id, if no other address answers with the same id.

@@ -4,7 +4,6 @@ use std::collections::BTreeSet;
 use std::time::Duration;
 
 use cluster_client::answer::NodeFailure;
-use cluster_client::clock::SystemClock;
 use cluster_client::connection::{Connections, NodeAddress};
 use cluster_client::request::GetStatus;
 use futures::future::join_all;
@@ -58,7 +57,7 @@ impl View {
             view if is_expected(&view) => Ok(view),
             view => Err(view),
         };
-        let (Ok(view) | Err(view)) = poll_until(&SystemClock::start(), SETTLE_TIMEOUT, poll).await;
+        let (Ok(view) | Err(view)) = poll_until(SETTLE_TIMEOUT, poll).await;
         view
     }
 

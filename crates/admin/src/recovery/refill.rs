@@ -11,7 +11,7 @@ use cluster_client::retry::Delivery;
 use cluster_client::{CliError, CliResult, Client, Exit, Narrator, file_io};
 use proto::convert::words::Certification;
 use receipt::leaf::{KeyReference, Scope};
-use receipt::{Bundle, Election, Leaf};
+use receipt::{Bundle, Election, Leaf, Receipt};
 use serde::Serialize;
 use tlog::SignedNote;
 
@@ -114,13 +114,16 @@ impl Refill {
                 Ok(Decision::KeepBack) => summary.after_certification.push(name(&lost)),
                 Ok(Decision::Send) => {
                     match resend(&self.client, &lost.note, &in_log, output_folder).await? {
-                        Resent::Receipted(effect) => {
-                            summary.add(&lost, effect, newer.as_deref(), election, &name);
+                        Delivery::Receipted(it) => {
+                            summary.add(&lost, it.effect, newer.as_deref(), election, &name);
                         }
-                        Resent::Refused(why) => {
+                        Delivery::Refused { refusal, .. } => {
+                            let why = refusal.message;
                             summary.not_sent.push(format!("{}: {why}", name(&lost)));
                         }
-                        Resent::Unanswered => summary.stop_at(&name(&lost), "no receipt in time"),
+                        Delivery::NoReceiptYet(_) => {
+                            summary.stop_at(&name(&lost), "no receipt in time");
+                        }
                     }
                 }
                 Err(error) => summary.stop_at(&name(&lost), &error.to_string()),
@@ -351,36 +354,26 @@ impl Triage<'_> {
     }
 }
 
-enum Resent {
-    Receipted(Effect),
-    Refused(String),
-    /// The note may or may not be recorded.
-    Unanswered,
-}
-
 /// Sends a note again and saves its receipt.
 async fn resend(
     client: &Client,
     note: &SignedNote,
     in_log: &HashSet<&[u8]>,
     output_folder: &Path,
-) -> CliResult<Resent> {
+) -> CliResult<Delivery<Receipt>> {
     let is_new = !in_log.contains(note.bytes());
     let client = client.clone().sending_new_notes(is_new);
-    match client.submit_signed(note).await {
-        Delivery::Receipted(delivery_receipt) => {
-            let file = output_folder.join(format!("{}.receipt", delivery_receipt.receipt.code()));
-            file_io::replace(&file, &delivery_receipt.receipt.to_bytes())?;
-            // If an attempt without an answer has recorded a report that is not current, people must look at it.
-            let is_own_retry = is_new && delivery_receipt.attempts > 1;
-            if is_own_retry && delivery_receipt.effect == Effect::AlreadyRecorded {
-                return Ok(Resent::Receipted(Effect::Rival));
-            }
-            Ok(Resent::Receipted(delivery_receipt.effect))
+    let mut delivery = client.submit_signed(note).await;
+    if let Delivery::Receipted(delivered) = &mut delivery {
+        let file = output_folder.join(format!("{}.receipt", delivered.receipt.code()));
+        file_io::replace(&file, &delivered.receipt.to_bytes())?;
+        // If an attempt without an answer has recorded a report that is not current, people must look at it.
+        let is_own_retry = is_new && delivered.attempts > 1;
+        if is_own_retry && delivered.effect == Effect::AlreadyRecorded {
+            delivered.effect = Effect::Rival;
         }
-        Delivery::Refused { refusal, .. } => Ok(Resent::Refused(refusal.message)),
-        Delivery::NoReceiptYet(_) => Ok(Resent::Unanswered),
     }
+    Ok(delivery)
 }
 
 /// Whether the lost note `lost_act` would have stopped `new_note`, which was recorded while it was missing.

@@ -4,7 +4,6 @@ use std::collections::BTreeSet;
 use std::path::Path;
 use std::sync::Arc;
 
-use cluster_client::clock::SystemClock;
 use cluster_client::connection::Connections;
 use cluster_client::{
     Advise, CliError, CliResult, Client, Exit, Narrator, OrFail, bundle, file_io,
@@ -13,7 +12,7 @@ use receipt::Fingerprint;
 use serde::Serialize;
 use tlog::SignerKey;
 
-use super::{LogCopy, ParsedNote, Refill, RefillSummary, SurvivingData, describe};
+use super::{LogCopy, ParsedNote, Refill, RefillSummary, describe};
 use crate::cluster::{self, ClusterStart};
 use crate::desks::images_of;
 
@@ -49,13 +48,13 @@ pub enum Publication {
     NotChecked,
 }
 
-/// Recovers the log, with an administrator's key. The nodes take only the lost notes until each has got an answer. The
+/// Recovers the log, with an administrator's key. The nodes take only the lost `notes` until each has got an answer. The
 /// new receipts are saved in `output_folder`. `name` names a note for the reader.
 pub async fn start(
     copy: &LogCopy,
     connections: &Connections,
     key: &SignerKey,
-    surviving_data: &SurvivingData,
+    notes: Vec<ParsedNote>,
     output_folder: &Path,
     narrator: impl Narrator,
     name: impl Fn(&ParsedNote) -> String,
@@ -64,7 +63,6 @@ pub async fn start(
     let election = &*copy.election;
     let leaves = &copy.leaves;
     let manifest = copy.continuing_version()?;
-    let notes = surviving_data.read_notes(bundle, election, leaves, leaves.len(), narrator)?;
     file_io::make_folder(output_folder)?;
     let nodes = ClusterStart {
         connections,
@@ -72,14 +70,13 @@ pub async fn start(
         election,
         key,
     };
-    let clock = SystemClock::start();
     let check = |step: Result<(), cluster::Error>| {
         step.or_fail(Exit::Unhealthy, "the log was not recovered")
             .advise(RUN_AGAIN)
     };
     let hashes: Vec<_> = notes.iter().map(|it| it.note.leaf_hash()).collect();
-    check(nodes.accept_only(manifest, &hashes, &clock).await)?;
-    check(nodes.recover(manifest, leaves, &clock).await)?;
+    check(nodes.accept_only(manifest, &hashes).await)?;
+    check(nodes.recover(manifest, leaves).await)?;
     let newest = bundle::fetch(connections, Fingerprint::of(*election.genesis())).await;
     let (_, newest) = newest.or_fail(Exit::NoAnswer, "no node sent the new bundle")?;
     let refill = Refill::begin(Client::new(connections.clone(), Arc::new(newest))).await;
@@ -90,7 +87,7 @@ pub async fn start(
     let with_findings = |failure: CliError| failure.why(summary.to_string());
     summary.expect_all_answered().map_err(with_findings)?;
     // An empty list lifts the restriction.
-    check(nodes.accept_only(manifest, &[], &clock).await).map_err(with_findings)?;
+    check(nodes.accept_only(manifest, &[]).await).map_err(with_findings)?;
     Ok(Recovered {
         origin: manifest.origin.to_string(),
         leaves: leaves.len(),

@@ -1,14 +1,14 @@
 //! Writes the notes that chairs, operators and registrars sign, as exact bytes.
 //!
-//! The functions are pure: the caller provides the id and the time. Store a note in the outbox before you
-//! send it.
+//! Store a note in the outbox before you send it.
 
 use caucus::{SubmissionId, UnitId, Worksheet};
-use receipt::leaf::{Evidence, Figures, Submission};
+use receipt::leaf::{Figures, Submission};
 use receipt::{Election, Fingerprint, Header, Leaf, ReadRequest};
-use tlog::{LeafHash, NoteError, SignedNote, SignerKey, UnixSeconds};
+use tlog::{NoteError, SignedNote, SignerKey, UnixSeconds};
 
-use crate::random::Random;
+use crate::clock::{Clock as _, SystemClock};
+use crate::random::{Random, SystemRandom};
 
 pub fn new_header(election: &Election, random: &mut impl Random, now: UnixSeconds) -> Header {
     Header {
@@ -17,6 +17,11 @@ pub fn new_header(election: &Election, random: &mut impl Random, now: UnixSecond
         id: SubmissionId::from_bytes(random.id()),
         time: now,
     }
+}
+
+/// A header with a random id and this machine's time.
+pub fn header_now(election: &Election) -> Header {
+    new_header(election, &mut SystemRandom, SystemClock::start().unix())
 }
 
 /// The address that opens a chair's page with her key. The secret comes after the `#`, so the browser
@@ -39,53 +44,20 @@ pub fn secret_key_in(scanned: &str) -> Option<&str> {
     secret.starts_with("PRIVATE+KEY+").then_some(secret)
 }
 
-/// The contents of a report, without its header.
-#[derive(Debug, Clone)]
-pub struct Report {
-    pub unit: UnitId,
-    /// 1 for the first report of a unit; a correction has the number of the current report plus 1.
-    pub seq: u64,
-    /// The current report, if this one corrects it.
-    pub supersedes: Option<LeafHash>,
-    pub worksheet: Worksheet,
-    /// Photographs of the sheet, by hash.
-    pub evidence: Vec<Evidence>,
-}
-
-impl Report {
-    pub fn first(unit: UnitId, worksheet: Worksheet) -> Report {
-        Report {
-            unit,
-            seq: 1,
-            supersedes: None,
+/// A unit's first report as a chair sends it: without photographs, a channel or a voucher.
+pub fn first_report(header: Header, unit: &UnitId, worksheet: Worksheet) -> Submission {
+    Submission {
+        header,
+        unit: unit.clone(),
+        seq: 1,
+        supersedes: None,
+        channel: None,
+        voucher: None,
+        figures: Figures {
             worksheet,
             evidence: Vec::new(),
-        }
+        },
     }
-
-    /// The submission as a chair sends it, without a channel or a voucher.
-    pub fn with_header(self, header: Header) -> Submission {
-        Submission {
-            header,
-            unit: self.unit,
-            seq: self.seq,
-            supersedes: self.supersedes,
-            channel: None,
-            voucher: None,
-            figures: Figures {
-                worksheet: self.worksheet,
-                evidence: self.evidence,
-            },
-        }
-    }
-}
-
-pub fn sign_report(
-    header: Header,
-    report: Report,
-    key: &SignerKey,
-) -> Result<SignedNote, NoteError> {
-    sign(&Leaf::from(report.with_header(header)), &[key])
 }
 
 /// A signed request to read, for figures under an embargo and for headquarters' own data.

@@ -69,8 +69,6 @@ pub enum Delivery<T> {
     Refused {
         /// The reason that most of them gave.
         refusal: NodeRefusal,
-        /// The unit's current record, if there is one.
-        head: Option<Head>,
         /// One of the nodes that gave this reason.
         node: usize,
     },
@@ -206,7 +204,7 @@ struct DeliveryState {
     /// The nodes that claimed that the note is recorded, but sent no receipt.
     recording_nodes: BTreeSet<usize>,
     /// The last refusal of each other node that refused the note.
-    refusals: BTreeMap<usize, (NodeRefusal, Option<Head>)>,
+    refusals: BTreeMap<usize, NodeRefusal>,
     /// The position in the rotation. Notes start at different nodes, chosen by their hash.
     turn: usize,
     in_flight_nodes: Vec<usize>,
@@ -272,12 +270,10 @@ impl DeliveryState {
                 self.refusals.remove(&node);
                 NodeFailure::Unavailable("recorded, not yet confirmed by a majority".to_owned())
             }
-            Ok((Outcome::Refused { refusal, head }, _)) => {
-                match self.on_refusal(node, refusal, head) {
-                    Ok(delivery) => return Some(delivery),
-                    Err(failure) => failure,
-                }
-            }
+            Ok((Outcome::Refused { refusal, .. }, _)) => match self.on_refusal(node, refusal) {
+                Ok(delivery) => return Some(delivery),
+                Err(failure) => failure,
+            },
         };
         self.not_yet.failures.insert(node, failure);
         None
@@ -297,7 +293,6 @@ impl DeliveryState {
         &mut self,
         node: usize,
         refusal: NodeRefusal,
-        head: Option<Head>,
     ) -> Result<Delivery<T>, NodeFailure> {
         if self.recording_nodes.contains(&node) {
             let what = format!("refuses ({}) what it has recorded", refusal.code);
@@ -307,20 +302,17 @@ impl DeliveryState {
             "it refuses (`{}`), but only a majority can: {}",
             refusal.code, refusal.message
         ));
-        self.refusals.insert(node, (refusal, head));
+        self.refusals.insert(node, refusal);
         if self.refusals.len().saturating_mul(2) <= self.node_count {
             return Err(minority_error);
         }
-        let same_code_count = |code: &str| {
-            let codes = self.refusals.values().map(|(refusal, _)| &refusal.code);
-            codes.filter(|other| *other == code).count()
-        };
+        let same_code_count =
+            |code: &str| self.refusals.values().filter(|it| it.code == code).count();
         let refusals = self.refusals.iter();
-        let commonest = refusals.max_by_key(|(_, (refusal, _))| same_code_count(&refusal.code));
-        let (node, (refusal, head)) = commonest.ok_or(minority_error)?;
+        let commonest = refusals.max_by_key(|(_, refusal)| same_code_count(&refusal.code));
+        let (node, refusal) = commonest.ok_or(minority_error)?;
         Ok(Delivery::Refused {
             refusal: refusal.clone(),
-            head: *head,
             node: *node,
         })
     }

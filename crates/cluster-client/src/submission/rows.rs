@@ -127,7 +127,9 @@ mod tests {
         let worksheet = sheet.to_raw().unwrap().check(&unit, &rules).unwrap();
         let numbers = rules.cells().map(|cell| *worksheet.get(&cell).unwrap());
         assert_eq!(numbers.collect::<Vec<_>>(), [1, 2, 3, 4, 6, 5]);
-        let saved = Sheet::of(&unit.id, &worksheet).to_toml().unwrap();
+        let saved = Sheet::of_raw(&testkit::raw_sheet(&unit.id, &worksheet))
+            .to_toml()
+            .unwrap();
         assert_eq!(Sheet::parse(&saved), Ok(sheet));
     }
 

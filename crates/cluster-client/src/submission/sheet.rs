@@ -31,9 +31,7 @@ use std::collections::BTreeMap;
 use std::fmt::{self, Write as _};
 use std::marker::PhantomData;
 
-use caucus::{
-    Chance, ContestRules, ElectionRules, Group, RawTie, RawWorksheet, TieKind, UnitId, Worksheet,
-};
+use caucus::{Chance, ContestRules, ElectionRules, Group, RawTie, RawWorksheet, TieKind, UnitId};
 use files::text;
 use serde::de::{DeserializeOwned, Deserializer, Error as _, MapAccess, Visitor};
 use serde::{Deserialize, Serialize};
@@ -155,29 +153,6 @@ impl Sheet {
             groups: self.groups.clone(),
             ties: ties.collect::<Result<_, _>>()?,
         })
-    }
-
-    pub fn of(unit: &UnitId, worksheet: &Worksheet) -> Sheet {
-        let mut sheet = Sheet {
-            unit: unit.to_string(),
-            ..Sheet::default()
-        };
-        for (cell, number) in worksheet.cells() {
-            let row = match &cell.group {
-                Some(group) => sheet.groups.entry(group.to_string()).or_default(),
-                None => &mut sheet.room,
-            };
-            // Every permitted count fits into an `i64`.
-            row.extend(i64::try_from(*number).map(|number| (cell.column.to_string(), number)));
-        }
-        let ties = worksheet.ties.iter().map(|tie| Game {
-            kind: tie.kind().to_string(),
-            groups: tie.groups().iter().map(ToString::to_string).collect(),
-            settled_for: tie.settled_for().to_string(),
-            by: tie.chance().to_string(),
-        });
-        sheet.ties = ties.collect();
-        sheet
     }
 
     /// An empty sheet to fill in, as TOML, with the names of columns and groups in comments. With contests the rules

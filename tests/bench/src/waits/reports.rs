@@ -12,6 +12,7 @@ use cluster_client::{bundle, chair};
 use futures::{StreamExt, TryStreamExt, stream};
 use receipt::{Election, Fingerprint};
 use reqwest::StatusCode;
+use tests::chairs::Report;
 use tlog::SignerKey;
 
 /// No sheet has more ballots.
@@ -48,9 +49,9 @@ pub(super) async fn send_all(folder: &Path, pages: &str) -> anyhow::Result<Durat
     let mut notes = Vec::new();
     for (unit, number) in version.roster().real_units().zip(0..) {
         let key = read_key(&rehearsal.join(format!("chairs/{}.key", unit.id)))?;
-        let report = chair::Report::first(unit.id.clone(), sheet(version.rules(), number));
+        let report = Report::first(unit.id.clone(), sheet(version.rules(), number));
         let header = chair::new_header(&election, &mut random, now);
-        notes.push(chair::sign_report(header, report, &key)?);
+        notes.push(report.sign(header, &key)?);
     }
     let client = http_client()?;
     let address = format!("{pages}/v1/submissions");

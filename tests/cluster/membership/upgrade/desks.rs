@@ -196,7 +196,9 @@ impl<'a> Shift<'a> {
         let night = &self.stage.night;
         let election = &self.stage.cluster.election;
         let (_, worksheet) = self.stage.unit(self.unit_index()).unwrap();
-        let text = Sheet::of(&unit, &worksheet).to_toml().unwrap();
+        let text = Sheet::of_raw(&testkit::raw_sheet(&unit, &worksheet))
+            .to_toml()
+            .unwrap();
         let sheet = AttestedSheet::parse(&text).unwrap();
         let figures = sheet.check(night.roster.unit(&unit).unwrap(), &night.rules, Vec::new());
         let leaf = Leaf::Attest(Box::new(Attest {

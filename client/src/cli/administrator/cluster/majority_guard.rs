@@ -5,7 +5,6 @@ use std::time::Duration;
 use admin::members::majority::{VoterLoss, Voters};
 use admin::members::{AdminControls, View, poll_until};
 use clap::Args;
-use cluster_client::clock::SystemClock;
 
 use super::members::OrderSession;
 use crate::cli::shared::{CliError, CliResult, Exit, Output, warn};
@@ -42,7 +41,7 @@ impl MajorityGuard {
                 None => Ok(()),
             }
         };
-        let outcome = poll_until(&SystemClock::start(), SETTLE_TIMEOUT, poll).await;
+        let outcome = poll_until(SETTLE_TIMEOUT, poll).await;
         let Err(Some((id, voter_summary))) = outcome else {
             return Ok(());
         };
@@ -74,7 +73,7 @@ pub(super) async fn undo_drain_if_unsafe(
         Some(voters) if voters.has_healthy_majority() => Ok(()),
         voters => Err(voters),
     };
-    let Err(voters) = poll_until(&controls.clock, SETTLE_TIMEOUT, poll).await else {
+    let Err(voters) = poll_until(SETTLE_TIMEOUT, poll).await else {
         return Ok(());
     };
     controls.resume(id).await?;

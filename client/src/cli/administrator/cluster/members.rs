@@ -3,15 +3,12 @@
 
 use std::path::PathBuf;
 use std::sync::Arc;
-use std::time::Duration;
+use std::time::{Duration, Instant};
 
 use admin::members::majority::{VoterLoss, Voters};
-use admin::members::replace::{
-    REPLAY_TIMEOUT, ReplaceStep, Replacement, Successor, send_successor,
-};
+use admin::members::replace::{REPLAY_TIMEOUT, Replacement, Successor, send_successor};
 use admin::members::{AdminControls, Error, View, poll_until};
 use clap::Args;
-use cluster_client::clock::{Clock as _, SystemClock};
 use cluster_client::connection::{Connections, NodeAddress};
 use receipt::Election;
 use serde::Serialize;
@@ -73,7 +70,6 @@ impl OrderSession {
             connections: &self.connections,
             election: &self.election,
             key: self.keys.first().ok_or_else(no_key)?,
-            clock: SystemClock::start(),
         })
     }
 
@@ -95,7 +91,7 @@ impl OrderSession {
             Some(voters) if voters.unhealthy.is_empty() => Ok(voters),
             unsettled => Err(unsettled),
         };
-        match poll_until(&SystemClock::start(), SETTLE_TIMEOUT, poll).await {
+        match poll_until(SETTLE_TIMEOUT, poll).await {
             Ok(voters) | Err(Some(voters)) => voters.describe_as(voters_noun(self.output)),
             Err(None) => "the nodes are not checked, because no leader responds".to_owned(),
         }
@@ -298,24 +294,22 @@ impl ReplaceMember {
             successors,
             reason: self.why.reason,
         };
-        let clock = SystemClock::start();
-        let mut version = 0;
+        let started_at = Instant::now();
         let controls = session.controls()?;
-        let replace_future = controls.replace(&replacement, &session.keys, |step| {
-            if let ReplaceStep::InForce(in_force) = step {
-                version = in_force;
-            }
-            output.say(&describe_step(step, &replacement));
-        });
-        let outcome = replace_future.await;
-        outcome.map_err(|error| replacement_failure(error, &replacement, version))?;
+        let say = |text: &str| output.say(text);
+        let beginning = controls.begin_replacement(&replacement, &session.keys, say);
+        let version = beginning.await?;
+        let outcome = controls
+            .finish_replacement(&replacement, version, say)
+            .await;
+        outcome.map_err(|error| unready_spare_failure(error, &replacement))?;
         let old_node = replacement.old_node;
         let spare = replacement.spare;
         let json = ReplacedJson {
             out: &old_node,
             by: &spare,
             manifest_version: version,
-            took_ms: clock.monotonic().as_millis(),
+            took_ms: started_at.elapsed().as_millis(),
         };
         let voters = session.describe_voters().await;
         output.print_result("tally.node-replaced/v1", &json, || {
@@ -329,11 +323,7 @@ impl ReplaceMember {
     }
 }
 
-/// The failure of a replacement. `version` is the manifest version that it has put in force, or 0.
-fn replacement_failure(error: Error, replacement: &Replacement, version: u64) -> CliError {
-    if version == 0 {
-        return error.into();
-    }
+fn unready_spare_failure(error: Error, replacement: &Replacement) -> CliError {
     let old_node = &replacement.old_node;
     let spare = &replacement.spare;
     let what =
@@ -346,22 +336,6 @@ fn replacement_failure(error: Error, replacement: &Replacement, version: u64) ->
         "check that the other nodes' firewalls let {spare} in; put its address into TALLY_NODES, \
          read `tally doctor`, and run this command again"
     ))
-}
-
-fn describe_step(step: ReplaceStep, replacement: &Replacement) -> String {
-    let old_node = &replacement.old_node;
-    let spare = &replacement.spare;
-    match step {
-        ReplaceStep::Joining => format!("{spare} joins and receives the log"),
-        ReplaceStep::CaughtUp => format!("{spare} has caught up"),
-        ReplaceStep::InForce(version) => format!(
-            "manifest version {version} is in force: receipts count {spare}, not {old_node}"
-        ),
-        ReplaceStep::Voting => {
-            format!("{spare} is a full member of the cluster, and {old_node} is removed")
-        }
-        ReplaceStep::Ready => format!("{spare} is ready"),
-    }
 }
 
 /// Add a manifest version that the authority has signed to the log.
@@ -398,7 +372,7 @@ impl RecordVersion {
         {
             return Err(CliError::usage("the version belongs to another election"));
         }
-        send_successor(&connections, &version, &SystemClock::start()).await?;
+        send_successor(&connections, &version).await?;
         let manifest_version = version.manifest.version;
         let json = VersionJson { manifest_version };
         output.print_result("tally.version-in-force/v1", &json, || {

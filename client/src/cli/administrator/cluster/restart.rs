@@ -1,12 +1,11 @@
 //! `tally cluster restart`: restarts the nodes one after the other, and checks each before the next.
 
-use std::time::Duration;
+use std::time::{Duration, Instant};
 
 use admin::members::View;
 use admin::members::majority::{VoterLoss, Voters};
-use admin::members::restart::{self, OtherNodes, RestartStep};
+use admin::members::restart::{self, OtherNodes, RestartedNode};
 use clap::Args;
-use cluster_client::clock::{Clock as _, SystemClock};
 use serde::Serialize;
 
 use super::majority_guard::MajorityGuard;
@@ -55,13 +54,6 @@ struct RestartedJson {
     took_ms: u128,
 }
 
-#[derive(Serialize)]
-struct RestartedNode {
-    node: String,
-    version: String,
-    took_ms: u128,
-}
-
 impl RestartNodes {
     pub(crate) async fn run(self, output: Output) -> CliResult {
         let session = self.options.open(output)?;
@@ -88,31 +80,10 @@ impl RestartNodes {
             let problems = problems.join("; ");
             output.say(&format!("{problems}; waiting until every node is healthy"));
         }
-        let clock = SystemClock::start();
-        let mut nodes = Vec::new();
+        let started_at = Instant::now();
         let controls = session.controls()?;
-        let restart_future = controls.restart(&plan, |step| match step {
-            RestartStep::Drained(node) => output.say(&format!("{node} is drained")),
-            RestartStep::Restarted(node) => output.say(&format!(
-                "{node}: the command has ended; waiting until the node is healthy"
-            )),
-            RestartStep::Healthy {
-                node,
-                elapsed,
-                version,
-            } => {
-                let took_ms = elapsed.as_millis();
-                let line = format!("{node} is healthy after {took_ms} ms, version {version}");
-                output.say(&line);
-                nodes.push(RestartedNode {
-                    node: node.clone(),
-                    version: version.clone(),
-                    took_ms,
-                });
-            }
-        });
-        restart_future.await?;
-        let took_ms = clock.monotonic().as_millis();
+        let nodes = controls.restart(&plan, |text| output.say(text)).await?;
+        let took_ms = started_at.elapsed().as_millis();
         let json = RestartedJson { nodes, took_ms };
         output.print_result("tally.cluster-restarted/v1", &json, || {
             let names = json.nodes.iter().map(|it| it.node.as_str());

@@ -185,6 +185,7 @@ struct ContestJson {
 impl Verdict {
     pub(in crate::cli) fn new(log: &ValidLog, election: &Election, trust: &BundleFlags) -> Self {
         let rules = election.latest_version().rules();
+        let cosigners = log.cosignatures.cosigners.iter();
         let mut contests = Vec::new();
         let mut tables = Vec::new();
         for part in rules.contests_in_order() {
@@ -205,9 +206,9 @@ impl Verdict {
             leaves: log.size.get(),
             root: log.root.to_hex(),
             checkpoint_size: log.size.get(),
-            level: log.level.as_str(),
-            signers: log.cosigners.iter().map(|(name, _)| name.clone()).collect(),
-            manifest: log.manifest_version,
+            level: log.cosignatures.level.as_str(),
+            signers: cosigners.map(|(name, _)| name.clone()).collect(),
+            manifest: log.cosignatures.manifest_version,
             pinned: trust.fingerprint.is_some(),
             units_reported: log.reported_units,
             units_held: log.units_under_review,
@@ -233,8 +234,8 @@ impl Verdict {
 
 fn sentences(log: &ValidLog, election: &Election, trust: &BundleFlags) -> Vec<String> {
     let size = log.size;
-    let manifest = log.manifest_version;
-    let cosigners = match log.level {
+    let manifest = log.cosignatures.manifest_version;
+    let cosigners = match log.cosignatures.level {
         ReceiptLevel::Receipt => "a majority of the nodes",
         ReceiptLevel::Final => "a final quorum of nodes and outside witnesses",
     };

@@ -61,11 +61,11 @@ pub fn verify(file: &Path, fingerprint: Option<Fingerprint>) -> CliResult<Verifi
     let is_consistent = inventory.genesis == *election.genesis()
         && inventory.election == *election.id()
         && inventory.kind == election.kind()
-        && version.map(|it| it.manifest().version) == Some(log.manifest_version)
-        && inventory.manifest_version == log.manifest_version
+        && version.map(|it| it.manifest().version) == Some(log.cosignatures.manifest_version)
+        && inventory.manifest_version == log.cosignatures.manifest_version
         && inventory.leaf_count == log.size
         && inventory.root == log.root
-        && inventory.level == log.level;
+        && inventory.level == log.cosignatures.level;
     if !is_consistent {
         let what = format!("the inventory of `{}` is not valid", file.display());
         return Err(CliError::invalid(what)

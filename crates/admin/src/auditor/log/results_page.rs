@@ -98,7 +98,8 @@ pub fn write(folder: &Folder, election: &Election) -> Result<(), PageError> {
     let (bundle, election) = folder_bundle::open_reusing(folder, election)?;
     let as_of = verify_and_read(folder, &bundle, &election, |verified, state| {
         // When the first signer cosigned the checkpoint.
-        let times = verified.cosigners.iter().map(|(_, time)| time.get());
+        let cosigners = verified.cosignatures.cosigners.iter();
+        let times = cosigners.map(|(_, time)| time.get());
         let as_of = times.min().unwrap_or_default();
         let (overviews, precincts) = rayon::join(
             || write_overviews(&documents, state, as_of),

@@ -6,7 +6,6 @@
 use std::cmp::Reverse;
 use std::time::Duration;
 
-use cluster_client::clock::SystemClock;
 use cluster_client::connection::Connections;
 use receipt::Election;
 use tlog::{Hash, TreeSize};
@@ -56,7 +55,7 @@ impl LogSizes {
         };
         if sizes.newest_checkpoint() < recorded {
             // If none comes, the caller goes on without these leaves.
-            let _ = poll_until(&SystemClock::start(), CHECKPOINT_TIMEOUT, is_covered).await;
+            let _ = poll_until(CHECKPOINT_TIMEOUT, is_covered).await;
         }
         sizes
     }

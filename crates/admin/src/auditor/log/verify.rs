@@ -29,11 +29,7 @@ pub struct ValidLog {
     /// How many leaves the checkpoint covers.
     pub size: TreeSize,
     pub root: Hash,
-    pub level: ReceiptLevel,
-    /// The nodes and witnesses that cosigned it, by the policy's names, and when.
-    pub cosigners: Vec<(String, UnixSeconds)>,
-    /// The manifest version whose policy it satisfies.
-    pub manifest_version: u64,
+    pub cosignatures: CosignedHead,
     /// Precincts with a current report. The test line is no precinct.
     pub reported_units: u64,
     pub units_under_review: u64,
@@ -169,9 +165,7 @@ fn verify_with<R>(
     let valid_log = ValidLog {
         size: tree.size(),
         root: view.root()?,
-        level: cosignatures.level,
-        cosigners: cosignatures.cosigners,
-        manifest_version: cosignatures.manifest_version,
+        cosignatures,
         reported_units: counts.reported,
         units_under_review: counts.held,
         amendment_edits: view.edits()?,
@@ -204,7 +198,7 @@ fn cosigned_tree(
 }
 
 /// A checkpoint that enough nodes cosigned.
-#[derive(Debug)]
+#[derive(Debug, Clone)]
 pub struct CosignedHead {
     pub level: ReceiptLevel,
     /// The nodes and witnesses that cosigned it, by the policy's names, and when.
