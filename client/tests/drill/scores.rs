@@ -171,6 +171,19 @@ fn score_without_headquarters_has_all_contradictions_flagged_and_only_correction
 }
 
 #[test]
+fn score_counts_a_wait_from_when_the_step_was_due_unless_it_was_sent_earlier() {
+    let mut drill = PlayedDrill::of(NightKind::Count);
+    assert_eq!(drill.score().receipt_longest_ms, Some(1));
+    // Each step has its answer 27 seconds late, but only 1 ms after the last run has sent it.
+    for (entry, step) in drill.journal.0.iter_mut().zip(drill.plan.steps()) {
+        entry.at_ms = u64::try_from(step.at.as_millis()).unwrap() + 27_000;
+    }
+    let score = drill.score();
+    let waits = [score.receipt_p99_ms, score.receipt_longest_ms];
+    assert_eq!(waits, [Some(27_000); 2]);
+}
+
+#[test]
 fn score_fails_the_system_for_an_unflagged_contradiction() {
     let mut drill = PlayedDrill::of(NightKind::Count);
     let wrong_unit = drill

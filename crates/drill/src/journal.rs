@@ -6,6 +6,7 @@ use std::time::Duration;
 use serde::{Deserialize, Serialize};
 
 use crate::plan::Plan;
+use crate::script::Step;
 
 /// On a laptop, Ctrl-C stops the nodes a moment before the drill. That looks like an outage, but tests nothing.
 const MIN_OUTAGE_MS: u64 = 5_000;
@@ -45,7 +46,7 @@ pub struct StepResult {
     pub number: usize,
     pub unit: String,
     pub action: String,
-    /// The time from the first attempt to the answer.
+    /// The time from the first attempt of the last run to the answer.
     pub took_ms: u64,
     pub leaf: Option<u64>,
     pub refusal: Option<String>,
@@ -88,15 +89,28 @@ impl Journal {
         steps.collect()
     }
 
-    /// How many steps of the plan are still to be played.
-    pub fn steps_to_come(&self, plan: &Plan) -> usize {
+    /// The steps of the plan that are still to be played, in the order of their times.
+    pub fn steps_to_come<'p>(&self, plan: &'p Plan) -> Vec<Step<'p>> {
         let left_out = self.left_out_units();
         let ended_steps = self.ended_steps();
-        let steps = plan.steps().into_iter();
-        let steps = steps.filter(|it| !left_out.contains(it.unit.as_str()));
+        let mut steps = plan.steps();
+        steps.retain(|it| !left_out.contains(it.unit.as_str()));
+        steps.retain(|it| !ended_steps.contains_key(&it.number));
         steps
-            .filter(|it| !ended_steps.contains_key(&it.number))
-            .count()
+    }
+
+    /// The wait for each receipt in milliseconds. It counts from when the step was due, unless the step was sent earlier.
+    /// So it includes earlier runs, and the time in the queue behind steps without an answer.
+    pub(crate) fn receipt_waits_ms(&self, plan: &Plan) -> Vec<u64> {
+        let steps = plan.steps();
+        let waits = self.0.iter().filter_map(|entry| match &entry.event {
+            Event::Step(result) if result.leaf.is_some() => {
+                let due_ms = u64::try_from(steps.get(result.number)?.at.as_millis()).ok()?;
+                Some(entry.at_ms.saturating_sub(due_ms).max(result.took_ms))
+            }
+            Event::Step(_) | Event::Start { .. } | Event::Nodes { .. } => None,
+        });
+        waits.collect()
     }
 
     pub fn receipt_count(&self) -> usize {

@@ -63,7 +63,7 @@ pub struct DrillScore {
     /// The steps that were not played yet.
     pub steps_to_come: usize,
     pub receipts: ReceiptsCheck,
-    /// The time within which 99 of 100 receipts came.
+    /// The time within which 99 of 100 receipts came, counted from when each step was due.
     pub receipt_p99_ms: Option<u64>,
     pub receipt_longest_ms: Option<u64>,
     pub refused: Vec<StepResult>,
@@ -138,8 +138,8 @@ impl DrillScore {
         let ended_steps = journal.ended_steps();
         let left_out = journal.left_out_units();
         let units = played_units(plan, journal, records);
-        let results = || ended_steps.values().map(|(_, step)| *step);
-        let waits = || results().filter_map(|step| step.leaf.map(|_| step.took_ms));
+        let results = ended_steps.values().map(|(_, step)| *step);
+        let waits = journal.receipt_waits_ms(plan);
         let count = |predicate: fn(&StartedUnit<'_>) -> bool| {
             units.iter().filter(|unit| predicate(unit)).count()
         };
@@ -150,7 +150,7 @@ impl DrillScore {
             reports.extend(record.current_figures().map(|sheet| (&plan.unit, sheet)));
         }
         let (outages, short_outages) = journal.outages();
-        let refused_steps = results().filter(|step| step.refusal.is_some());
+        let refused_steps = results.filter(|step| step.refusal.is_some());
         let ids = plan.units.iter().map(|it| &it.unit.id);
         let unflagged_units = units.iter().filter(|unit| unit.escaped_review());
         let unflagged_ids = unflagged_units.map(|it| it.plan.unit.id.to_string());
@@ -162,10 +162,10 @@ impl DrillScore {
             left_out: ids
                 .filter(|id| left_out.contains(id.as_str()) || !records.units.contains_key(id))
                 .count(),
-            steps_to_come: journal.steps_to_come(plan),
+            steps_to_come: journal.steps_to_come(plan).len(),
             receipts,
-            receipt_p99_ms: percentile(waits().collect(), 99),
-            receipt_longest_ms: waits().max(),
+            receipt_longest_ms: waits.iter().copied().max(),
+            receipt_p99_ms: percentile(waits, 99),
             refused: refused_steps.cloned().collect(),
             outages,
             short_outages,

@@ -154,7 +154,8 @@ impl Drill {
 
     /// Whether earlier runs have played every step.
     pub fn has_ended(&self) -> CliResult<bool> {
-        Ok(self.journal()?.steps_to_come(&self.saved_plan.plan) == 0)
+        let plan = &self.saved_plan.plan;
+        Ok(self.journal()?.steps_to_come(plan).is_empty())
     }
 
     /// What has happened so far. It is empty before the first run.

@@ -20,7 +20,7 @@ const POLL_INTERVAL: Duration = Duration::from_secs(1);
 const PROGRESS_INTERVAL: Duration = Duration::from_secs(15);
 
 /// A step that has no answer after this time is shown as waiting.
-const SLOW_STEP_TIME: Duration = Duration::from_secs(10);
+pub(crate) const SLOW_STEP_TIME: Duration = Duration::from_secs(10);
 
 pub(crate) struct DrillMonitor<'a> {
     pub(crate) drill: &'a Drill,
@@ -49,9 +49,9 @@ impl DrillMonitor<'_> {
             if let Some(instruction) = self.outage_instruction(&unreachable, last_poll..now).await {
                 narrator.instruct(&instruction);
             }
-            // An unchanged entry saves the drill's clock for the next run.
+            // An unchanged entry saves the drill's clock, so that the next run knows how long reports have waited.
+            self.writer.write(event.clone())?;
             if now >= next_progress_at || last_event.as_ref() != Some(&event) {
-                self.writer.write(event.clone())?;
                 narrator.say(&self.progress(now, &unreachable).await);
                 next_progress_at = now + PROGRESS_INTERVAL;
             }

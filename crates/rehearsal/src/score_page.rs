@@ -14,6 +14,7 @@ use tlog::UnixSeconds;
 
 use crate::drill_folder::Drill;
 use crate::handouts::rehearsal_document;
+use crate::monitor::SLOW_STEP_TIME;
 use crate::words::{first_few, format_clock, label_of, task_label};
 
 const SCORE_FILE: &str = "score.pdf";
@@ -167,6 +168,7 @@ impl ScorePage<'_> {
                 seconds_text(longest)
             ));
         }
+        sentences.extend(self.unanswered_text());
         sentences.extend(self.faults());
         sentences.push(self.totals_text());
         let short_heading = "Too short to count, and perhaps caused by Ctrl-C";
@@ -191,6 +193,19 @@ impl ScorePage<'_> {
             heading += " (totals not checked)";
         }
         (heading, sentences)
+    }
+
+    /// The waits that the times of the receipts cannot show yet.
+    fn unanswered_text(&self) -> Option<String> {
+        let now = self.journal.elapsed();
+        let mut steps = self.journal.steps_to_come(&self.drill.saved_plan.plan);
+        steps.retain(|it| it.at + SLOW_STEP_TIME < now);
+        let longest_wait = now.saturating_sub(steps.first()?.at);
+        Some(format!(
+            "Still without an answer: {}, for up to {} s.",
+            count_with_noun(steps.len(), "message"),
+            longest_wait.as_secs()
+        ))
     }
 
     fn faults(&self) -> Vec<String> {
@@ -348,12 +363,17 @@ fn lead_text(names: &[String]) -> String {
 
 fn outage_text(outage: &Outage) -> String {
     let time = |ms| format_clock(Duration::from_millis(ms));
+    let from = time(outage.from_ms);
+    let to = outage.to_ms.map_or_else(|| "the end".to_owned(), time);
+    let period = if from == to {
+        format!("for a moment at {from}")
+    } else {
+        format!("from {from} to {to}")
+    };
     format!(
-        "the {}node {} did not respond from {} to {}, and {} came meanwhile",
+        "the {}node {} did not respond {period}, and {} came meanwhile",
         if outage.was_leader { "leading " } else { "" },
         outage.node,
-        time(outage.from_ms),
-        outage.to_ms.map_or_else(|| "the end".to_owned(), time),
         count_with_noun(outage.receipts, "receipt")
     )
 }
