@@ -436,6 +436,21 @@ const TWO_DISTRICTS: &str =
     "County,Precinct,Voters,CD\nAsh,Hill,950,1\nAsh,Dale,800,1\nElm,Pond,70,2\nElm,Mail,30,-\n";
 
 #[test]
+fn import_takes_only_a_district_of_few_precincts_for_a_typing_error() {
+    let districts = [("1", 60), ("2", 11), ("3", 2)].map(|(id, count)| vec![id; count]);
+    let rows = districts.concat().into_iter().enumerate();
+    let rows: Vec<String> = rows
+        .map(|(number, district)| format!("Ash,Hall {number},{district}"))
+        .collect();
+    let list = format!("County,Precinct,CD\n{}\n", rows.join("\n"));
+    let plan = format!("{VOTE} --delegates '5 at large, 3 in each district'");
+    let output = Folder::new().import(list, "sizes", &plan).unwrap();
+    let output = output.split_whitespace().collect::<Vec<_>>().join(" ");
+    let warnings = [2, 3].map(|id| output.contains(&format!("district {id} is far smaller")));
+    assert_eq!(warnings, [false, true], "{output}");
+}
+
+#[test]
 fn import_shows_the_delegate_plan_and_applies_most_votes() {
     let folder = Folder::new();
     let plan = format!("{VOTE} --delegates '5 at large, 3 in each district'");

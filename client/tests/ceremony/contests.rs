@@ -149,7 +149,7 @@ fn amend_and_roster_name_contests_and_sheets() {
             "alder-west alder-south",
             Ok("alder-west alder-south"),
         ),
-        ("roster withdraw", "ash", Err("`mayor.ash`")),
+        ("roster withdraw", "ash", Err("mayor.ash")),
         ("roster withdraw", "oak", Ok("withdraw mayor.oak")),
         ("roster withdraw", "mayor.oak", Ok("withdraw mayor.oak")),
     ];

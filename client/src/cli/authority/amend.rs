@@ -150,7 +150,7 @@ impl AmendElection {
         }
         for Renaming { old, new } in &self.rename_county {
             let choices = roster.counties().map(|it| (&it.id, &it.name));
-            let id = find_id("county", old, choices)?;
+            let id = find_id("county", old, choices, IDS_ADVICE)?;
             if roster.counties().any(|it| it.id != id && it.name == *new) {
                 let what = format!("another county has the name `{new}`");
                 return Err(CliError::usage(what));
@@ -199,7 +199,7 @@ fn find_contest(rules: &ElectionRules, input: &str) -> CliResult<ContestId> {
             .advise("leave out --contest and --rename-contest; --title changes the title"));
     }
     let choices = headings(rules).map(|it| (&it.id, &it.name));
-    find_id("contest", input, choices)
+    find_id("contest", input, choices, IDS_ADVICE)
         .map_err(|failure| failure.advise(format!("choose one of {}", contest_ids(rules))))
 }
 
@@ -217,6 +217,7 @@ pub(crate) fn find_candidate(
         contest.is_none() || contest_rules.contest_heading().map(|it| it.id) == contest
     };
     let mut choices = Vec::new();
+    let mut full_names = Vec::new();
     for contest_rules in rules.contests_in_order().filter(is_selected) {
         for group in contest_rules.groups() {
             let qualified_id = contest_rules.group_in_report(&group.id);
@@ -230,10 +231,12 @@ pub(crate) fn find_candidate(
                 &group.name
             };
             choices.push((qualified_id, name.to_owned()));
+            full_names.push(format!("`{full_name}`"));
         }
     }
     let choices = choices.iter().map(|(id, name)| (id, name));
-    find_id("candidate", input, choices)
+    let advice = format!("choose one of {}", full_names.join(", "));
+    find_id("candidate", input, choices, &advice)
 }
 
 /// `Ash` for `Governor: Ash`, which is how `tally election show` lists a candidate.
@@ -262,11 +265,14 @@ fn new_edit(subject: EditSubject, input: &str) -> CliResult<Edit> {
     }
 }
 
+const IDS_ADVICE: &str = "`tally election show --units` lists the ids";
+
 /// Finds an id by itself, or by its name in any case and with or without accents.
 fn find_id<'k, I: Clone + Display + 'k>(
     what: &str,
     input: &str,
     choices: impl Iterator<Item = (&'k I, &'k String)>,
+    advice_if_unknown: &str,
 ) -> CliResult<I> {
     let words = text::words(input);
     let mut matches = Vec::new();
@@ -280,8 +286,9 @@ fn find_id<'k, I: Clone + Display + 'k>(
     }
     match matches.as_slice() {
         [single_id] => Ok(single_id.clone()),
-        [] => Err(CliError::usage(format!("there is no {what} `{input}`"))
-            .advise("`tally election show --units` lists the ids")),
+        [] => {
+            Err(CliError::usage(format!("there is no {what} `{input}`")).advise(advice_if_unknown))
+        }
         several => {
             let advice = format!("give one of these ids: {}", several.iter().joined(", "));
             Err(CliError::usage(format!("more than one {what} is called `{input}`")).advise(advice))
@@ -291,8 +298,8 @@ fn find_id<'k, I: Clone + Display + 'k>(
 
 /// Finds a precinct. Only the nodes know those that registrars have added.
 async fn find_precinct(session: &SigningSession, input: &str) -> CliResult<UnitId> {
-    let units = session.roster().units();
-    let lookup = find_id("precinct", input, units.map(|it| (&it.id, &it.name)));
+    let choices = session.roster().units().map(|it| (&it.id, &it.name));
+    let lookup = find_id("precinct", input, choices, IDS_ADVICE);
     match UnitId::parse(input) {
         Ok(id) if lookup.is_err() && session.current_unit(&id).await.is_some() => Ok(id),
         Ok(_) | Err(_) => lookup,

@@ -13,7 +13,7 @@ use crate::cli::authority::amend::find_candidate;
 use crate::cli::block_on;
 use crate::cli::shared::contests::describe_sheets;
 use crate::cli::shared::{
-    ActArgs, ActCommand, CliError, CliResult, Joined, Output, ReasonFlag, SigningSession, names,
+    ActArgs, ActCommand, CliError, CliResult, Output, ReasonFlag, SigningSession, names,
 };
 
 /// Add, close or merge precincts, or withdraw a candidate; two registrars sign.
@@ -290,11 +290,7 @@ impl ActArgs for Merge {
 
 impl ActArgs for Withdraw {
     async fn leaf(self, session: &SigningSession) -> CliResult<Leaf> {
-        let rules = session.rules();
-        let group = find_candidate(rules, None, &self.candidate).map_err(|failure| {
-            let ids = rules.groups().iter().map(|it| format!("`{}`", it.id));
-            failure.advise(format!("choose one of {}", ids.joined(", ")))
-        })?;
+        let group = find_candidate(session.rules(), None, &self.candidate)?;
         Ok(roster_leaf(session, self.why, RosterEdit::Withdraw(group)))
     }
 }

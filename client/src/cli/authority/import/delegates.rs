@@ -118,6 +118,8 @@ fn goes_by_district(contest_rules: &ContestRules) -> bool {
 /// Warns of precincts without a district, and of districts so small that they may be typing errors.
 fn warn_of_districts(rules: &SheetRules, roster: &Roster) {
     const MAX_RATIO: u64 = 5;
+    // A typing error moves only a few precincts. A real district can have a fifth of the precincts of another.
+    const MAX_MISTYPED_PRECINCTS: u64 = 10;
     let precincts_in = |district: Option<&DistrictId>| -> Vec<&Unit> {
         let is_in = |unit: &&Unit| roster.district_of(rules, unit) == district;
         roster.real_units().filter(is_in).collect()
@@ -137,11 +139,12 @@ fn warn_of_districts(rules: &SheetRules, roster: &Roster) {
     };
     let largest = sizes.values().map(size).max().unwrap_or(0);
     for (district, district_size) in &sizes {
+        let (precinct_count, _) = *district_size;
         if let Some(id) = district.map(DistrictId::as_str)
+            && precinct_count <= MAX_MISTYPED_PRECINCTS
             && size(district_size).saturating_mul(MAX_RATIO) < largest
             && let Some(example) = precincts_in(*district).first()
         {
-            let (precinct_count, _) = *district_size;
             let count = count_with_noun(precinct_count, "precinct");
             warn(&format!(
                 "district {id} is far smaller than another, with {count}, such as {}; check that it is no typing error",
