@@ -285,7 +285,7 @@ fn statement_gives_current_status_and_lists_amendments() {
         "For the publishers to fill in by hand",
         "Santorum (withdrawn) 5 62.5% Not settled Romney 2 25.0% Ron Paul 1 12.5%",
         "“Paul” becomes “Ron Paul”: “the whole name”",
-        "Santorum withdrew: “by letter” This changed the outcome.",
+        "Santorum withdrew: “by letter”. This changed the outcome.",
     ] {
         assert!(text.contains(expected), "{expected} in {text}");
     }
@@ -370,7 +370,26 @@ fn statement_and_verify_show_each_contest_with_its_own_precincts() {
     assert!(exit == 11 && output.contains(table), "{output}");
 }
 
+#[test]
+fn statement_explains_delegates_that_can_rise() {
+    let rule = "delegates at-large 5\ndelegates rounding largest-fraction\ngroup paul";
+    let (fixture, bundle) = election_with_rules(&RULES.replace("group paul", rule), 2);
+    let mut log = Log::new(&fixture, &bundle);
+    for (unit, votes, is_tied) in [(0, [0, 5, 5], true), (1, [0, 0, 3], false)] {
+        log.report(unit, votes);
+        let copy = log.copy_cosigned_by(&[1, 2]);
+        statement(&copy, "UTC");
+        let text = text_of(&copy);
+        let marks = ["2+", "with + can rise"].map(|it| text.contains(it));
+        assert_eq!(marks, [is_tied; 2], "{text}");
+    }
+}
+
 fn election(units: u64) -> (Fixture, Bundle) {
+    election_with_rules(RULES, units)
+}
+
+fn election_with_rules(rules: &str, units: u64) -> (Fixture, Bundle) {
     let mut roster = "precinct-tally/roster/v1\n".to_owned();
     for name in [
         "Cerro Gordo",
@@ -388,7 +407,7 @@ fn election(units: u64) -> (Fixture, Bundle) {
         writeln!(roster, "unit {} precinct {county} - {name}", id(unit)).unwrap();
     }
     let night = Night {
-        rules: ElectionRules::parse(RULES).unwrap(),
+        rules: ElectionRules::parse(rules).unwrap(),
         roster: Roster::parse(&roster).unwrap(),
         reports: Vec::new(),
         ..Night::small(1)

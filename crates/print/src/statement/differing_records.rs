@@ -12,7 +12,7 @@ use receipt::leaf::{Decision, LeafKind, YesNo};
 use tlog::LeafIndex;
 
 use crate::statement::source::{
-    OutcomeChanges, StatementFacts, capitalise, ending_with_reason, outcome_change,
+    OutcomeChanges, StatementFacts, capitalise, closing_quote, ending_with_reason, outcome_change,
 };
 
 /// How many cells of a record are printed.
@@ -194,7 +194,7 @@ fn unsettled_text(
         | RecordKind::CellCorrection => "Reviewers have not decided.",
     };
     let reason = source.view.reason_of(record.leaf)?;
-    let reason = reason.map(|it| format!(" Its reason: “{it}”"));
+    let reason = reason.map(|it| format!(" Its reason: {}", closing_quote(&it)));
     Ok(state.to_owned() + &reason.unwrap_or_default())
 }
 

@@ -8,6 +8,7 @@ use files::dates::timestamp;
 use jiff::tz::TimeZone;
 use ledger::{Fault, Scenario, Tables, View};
 use receipt::Leaf;
+use receipt::leaf::StatedReason;
 use results::page::area_name;
 use results::{Announcement, ContestResult, ElectionResult, LogHead};
 use tlog::UnixSeconds;
@@ -141,5 +142,14 @@ pub(crate) fn capitalise(text: &str) -> String {
 /// The end of a sentence about an act: its signers' reason in quotes, or a full stop.
 pub(crate) fn ending_with_reason(leaf: &Leaf) -> String {
     leaf.reason()
-        .map_or_else(|| ".".to_owned(), |it| format!(": “{it}”"))
+        .map_or_else(|| ".".to_owned(), |it| format!(": {}", closing_quote(it)))
+}
+
+/// A reason in quotes at the end of a sentence. A full stop follows unless the reason ends the sentence itself.
+pub(crate) fn closing_quote(reason: &StatedReason) -> String {
+    if reason.as_str().ends_with(['.', '?', '!']) {
+        format!("“{reason}”")
+    } else {
+        format!("“{reason}”.")
+    }
 }

@@ -19,6 +19,9 @@ const MAX_COLUMNS: usize = 8;
 /// An election with more precincts, in several counties, lists them only on request.
 const MAX_PRECINCTS: usize = 100;
 
+/// The legend of the results page.
+const DELEGATE_LEGEND: &str = "A number of delegates with + can rise, and ? is not known yet";
+
 /// A row of a table by county or by precinct.
 struct Place {
     name: String,
@@ -133,6 +136,10 @@ pub(crate) fn delegate_section(
         )),
     ];
     let parts = contest.result.delegate_parts();
+    let mut lines = parts.iter().flat_map(|part| &part.lines);
+    if lines.any(|line| line.can_rise) {
+        blocks.push(Block::SmallPrint(format!("{DELEGATE_LEGEND}.")));
+    }
     if parts.len() > 1 {
         blocks.extend(overview_tables(&contest.announcement.ranking, parts));
     }
@@ -252,6 +259,10 @@ fn footnotes(
         notes.push(format!(
             "These totals include {precincts} whose figures cannot be right"
         ));
+    }
+    let delegates = contest.announcement.ranking.delegates();
+    if delegates.is_some_and(|it| it.seats_in_doubt().get() > 0) {
+        notes.push(DELEGATE_LEGEND.to_owned());
     }
     notes
 }
