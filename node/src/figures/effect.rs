@@ -137,8 +137,8 @@ fn compute<T: Tables>(
     if let Some(recorded_leaf) = view.leaf_by_text(&sha256(leaf.text().as_bytes()))? {
         effect.recorded = true;
         list_units(&mut effect, &leaf, Some(recorded_leaf.index), &view, &view)?;
-        if let Leaf::Ruling(_) = leaf {
-            effect.summaries = summaries(&view, &leaf, Visibility::Everything)?;
+        if let Leaf::Ruling(_) | Leaf::Roster(_) = leaf {
+            effect.summaries = summaries(&view, &leaf)?;
         }
     } else if names_listed_person {
         effect.refusal = Refusal::PrivateData.to_string();
@@ -250,7 +250,7 @@ fn preview<T: Tables>(
             {
                 let results = both_results(Visibility::Everything, &view, &after)?;
                 if let Some((results, unit_view)) = results.zip(after.unit(unit)?) {
-                    totals::compare(effect, &unit_view.unit, &results);
+                    totals::compare(effect, Some(&unit_view.unit), &results);
                 }
                 details = PreviewDetails::compare_unit(unit, &view, &after)?;
                 let broken_rules = details.broken_rules.iter();
@@ -259,8 +259,12 @@ fn preview<T: Tables>(
                 && let Some(results) = both_results(visibility, &view, &after)?
             {
                 totals::add_contests(effect, &results);
-            } else if let Some(visibility) = outcomes_to_show(leaf, &view)? {
-                effect.summaries = summaries(&after, leaf, visibility)?;
+            } else if certified_totals(leaf).is_some() {
+                effect.summaries = summaries(&after, leaf)?;
+            } else if !leaves_outcomes_alone(leaf)
+                && let Some(results) = both_results(Visibility::Everything, &view, &after)?
+            {
+                totals::compare(effect, None, &results);
             }
         }
         Preview::Refused(refusal) => {
@@ -273,17 +277,13 @@ fn preview<T: Tables>(
 }
 
 /// The outcome of a ruling's contest, and for other acts those of all contests.
-fn summaries<T: Tables>(
-    view: &View<'_, T>,
-    leaf: &Leaf,
-    visibility: Visibility,
-) -> Result<Vec<proto::v1::Summary>, Fault> {
+fn summaries<T: Tables>(view: &View<'_, T>, leaf: &Leaf) -> Result<Vec<proto::v1::Summary>, Fault> {
     let contest = if let Leaf::Ruling(ruling) = leaf {
         ruling.contest
     } else {
         None
     };
-    let result = ElectionResult::read(&view.of_contest(contest), visibility)?;
+    let result = ElectionResult::read(&view.of_contest(contest), Visibility::Everything)?;
     let contests = result.iter().flat_map(ElectionResult::contests);
     Ok(contests.map(|it| summary::of_contest(it)).collect())
 }
@@ -306,17 +306,12 @@ fn totals_to_show(leaf: &Leaf) -> Option<Visibility> {
     published.or_else(|| is_close.then_some(Visibility::Everything))
 }
 
-/// A certification and a ruling show all outcomes. After it, a withdrawal or a stolen key can change one without any figure.
-fn outcomes_to_show<T: Tables>(
-    leaf: &Leaf,
-    view: &View<'_, T>,
-) -> Result<Option<Visibility>, Fault> {
-    if certified_totals(leaf).is_some() || matches!(leaf, Leaf::Ruling(_)) {
-        return Ok(Some(Visibility::Everything));
-    }
-    let can_change =
-        matches!(leaf, Leaf::Roster(_) | Leaf::Revoke(_)) && view.certification()?.is_some();
-    Ok(can_change.then_some(Visibility::Released))
+/// Any other act can move delegates, seats or the lead without changing a figure, as a withdrawal does.
+const fn leaves_outcomes_alone(leaf: &Leaf) -> bool {
+    matches!(
+        leaf,
+        Leaf::Enrol(_) | Leaf::Vouchers(_) | Leaf::Dispute(_) | Leaf::Answer(_)
+    )
 }
 
 /// Computing the state reads every precinct, and registrars preview the enrolment of each volunteer in turn.

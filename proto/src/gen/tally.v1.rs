@@ -2579,16 +2579,17 @@ pub struct ActEffect {
     /// For an enrolment: the ids of other keys of the same name that stay in force.
     #[prost(string, repeated, tag = "12")]
     pub other_keys: ::prost::alloc::vec::Vec<::prost::alloc::string::String>,
-    /// For a review, correction, recanvass or recount: the groups whose total changes, in the sums of all reports.
+    /// The groups whose total or national delegates the act changes, in the sums of all reports.
     #[prost(message, repeated, tag = "13")]
     pub totals: ::prost::alloc::vec::Vec<TotalEffect>,
-    /// For the same acts: where the lead changes.
+    /// Where the act changes the lead.
     #[prost(message, repeated, tag = "14")]
     pub leads: ::prost::alloc::vec::Vec<LeadEffect>,
-    /// For the same acts, if they change the figures: the rules that the new figures break.
+    /// For a review, correction, recanvass or recount that changes the figures: the rules that the new figures break.
     #[prost(string, repeated, tag = "15")]
     pub broken_rules: ::prost::alloc::vec::Vec<::prost::alloc::string::String>,
-    /// Each contest after the act: the published figures for a publish or hold, and all reports for a close or a review.
+    /// Each contest after the act: the published figures for a publish or hold, and all reports for other acts.
+    /// An amendment, a revocation or a change of the roster lists only the contests whose outcome it changes.
     #[prost(message, repeated, tag = "16")]
     pub summaries: ::prost::alloc::vec::Vec<Summary>,
     /// What a signer would not expect, the gravest first.

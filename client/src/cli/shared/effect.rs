@@ -74,8 +74,8 @@ pub(crate) fn change_lines(leaf: &Leaf, answer: &ActEffect, wording: &Wording) -
     }
     rows.extend(unit_rows(answer, wording));
     rows.extend(answer.totals.iter().map(total_row));
-    // Headlines say who leads after a publisher's act. A reviewer also reads who led before.
-    let leads = answer.leads.iter().filter(|_| leaf.unit().is_some());
+    // Headlines say who leads after a publisher's act. Other signers also read who led before.
+    let leads = answer.leads.iter().filter(|_| !is_publish_or_hold);
     let changed_leads = leads.filter(|lead| lead.before != lead.after);
     rows.extend(changed_leads.map(|lead| lead_row(lead, wording)));
     rows.extend(answer.summaries.iter().filter_map(headline_row));
@@ -84,7 +84,10 @@ pub(crate) fn change_lines(leaf: &Leaf, answer: &ActEffect, wording: &Wording) -
         let text = format!("{units} of all precincts; if published, they count above");
         rows.push(row("under review", text));
     }
-    if rows.is_empty() {
+    // The authority has no key that reads, so the nodes leave out what its amendment moves.
+    if rows.is_empty() && after.embargoed && matches!(leaf, Leaf::Amend(_)) {
+        rows.push(row("results", "not shown under the embargo"));
+    } else if rows.is_empty() {
         rows.push(row("results", "no figure changes"));
     }
     rows.insert(0, "Effect, as the nodes compute it:".to_owned());
@@ -129,15 +132,13 @@ fn unit_rows(answer: &ActEffect, wording: &Wording) -> Vec<String> {
 fn total_row(total: &v1::TotalEffect) -> String {
     let v1::TotalEffect { before, after, .. } = total;
     let name = &total.name;
+    let earlier = (before != after).then(|| format!(" instead of {before}"));
+    let earlier = earlier.unwrap_or_default();
     let national = match (total.national_before, total.national_after) {
-        (old, new) if old == new && before == after => {
-            return row("total", format!("{name} {after}"));
-        }
         (before, after) if before == after => String::new(),
         (before, after) => format!("; national delegates {after} instead of {before}"),
     };
-    let text = format!("{name} {after} instead of {before}{national}");
-    row("total", text)
+    row("total", format!("{name} {after}{earlier}{national}"))
 }
 
 fn headline_row(summary: &v1::Summary) -> Option<String> {

@@ -1,5 +1,5 @@
-//! What a review or a void does to the totals: which groups gain or lose, and where the lead changes. The totals are
-//! those of all reports, published or not.
+//! What an act does to the totals and the delegates: which groups gain or lose, and where the lead changes. The totals
+//! are those of all reports, published or not.
 //!
 //! With contests, publishers see every contest's totals and leader. Candidates then have the names of the whole
 //! election, such as `Governor: Ash`, and are ranked only within their contest.
@@ -10,14 +10,18 @@ use results::{ContestResult, ElectionResult};
 
 use crate::figures::{SDE_DECIMALS, summary};
 
-/// Adds the difference between two results, which differ in the figures of one unit.
-pub(super) fn compare(effect: &mut ActEffect, unit: &Unit, [before, after]: &[ElectionResult; 2]) {
+/// Adds the difference between two results. An act about a unit's figures gets the summaries of that unit's contests,
+/// and any other act those whose outcome it changes.
+pub(super) fn compare(
+    effect: &mut ActEffect,
+    unit: Option<&Unit>,
+    [before, after]: &[ElectionResult; 2],
+) {
     let rules = &after.rules;
-    let county = after.roster.county_of(unit);
+    let county = unit.and_then(|it| after.roster.county_of(it));
     for (old, new) in before.contests().zip(after.contests()) {
-        if new
-            .id()
-            .is_some_and(|id| rules.of_unit(unit).contest_rules(id).is_none())
+        if let Some((unit, id)) = unit.zip(new.id())
+            && rules.of_unit(unit).contest_rules(id).is_none()
         {
             continue;
         }
@@ -37,7 +41,9 @@ pub(super) fn compare(effect: &mut ActEffect, unit: &Unit, [before, after]: &[El
         effect
             .leads
             .extend(leads.filter(|it| it.before != it.after));
-        effect.summaries.push(summary::of_contest(new));
+        if unit.is_some() || summary::outcome(old) != summary::outcome(new) {
+            effect.summaries.push(summary::of_contest(new));
+        }
     }
 }
 

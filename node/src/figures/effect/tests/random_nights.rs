@@ -5,6 +5,7 @@ use std::collections::BTreeSet;
 use caucus::{Cell, ColumnId, ElectionRules, Ranking, Roster, Slot, Unit, Worksheet};
 use import::comparison::PublishedSheets;
 use ledger::{Command, Release, RuleLevel, UnitView, UnixMillis, View};
+use proto::v1::ActEffect;
 use receipt::Leaf;
 use receipt::leaf::{Attest, Channel, Figures, Gate, NewCount, Role, Scope, Submission, YesNo};
 use results::{ContestResult, ElectionResult, Visibility};
@@ -25,6 +26,13 @@ delegates district 1 3
 delegates district 2 2
 delegates at-large 4
 delegates qualify at-least 15/100
+delegates rounding largest-fraction
+";
+
+const PASSING_ON: &str = "\
+delegates at-large 12
+delegates qualify at-least 15/100
+delegates withdrawn passed-on
 delegates rounding largest-fraction
 ";
 
@@ -123,6 +131,7 @@ fn comparison_and_previews_agree_with_the_result_after_every_act() {
         (format!("{FORM}{DELEGATES}{CANDIDATES}"), COUNT_ROSTER),
         (format!("{FORM}{CONTESTS}"), with_sheets.as_str()),
         (CAUCUS.to_owned(), CAUCUS_ROSTER),
+        (format!("{FORM}{PASSING_ON}{CANDIDATES}"), COUNT_ROSTER),
     ];
     let mut recorded_acts = BTreeSet::new();
     let mut states = BTreeSet::new();
@@ -130,8 +139,9 @@ fn comparison_and_previews_agree_with_the_result_after_every_act() {
         for seed in 0..NIGHTS_PER_ELECTION {
             let mut night = RandomNight::new(rules, roster, seed);
             for (act, unit) in night.draw_acts() {
-                if night.play(act, &unit).is_some() {
+                if let Some(has_moved) = night.play(act, &unit) {
                     recorded_acts.insert(act);
+                    states.extend((has_moved && act == Act::Withdraw).then_some("passed on"));
                     states.extend(night.check_comparison());
                 }
             }
@@ -146,11 +156,40 @@ fn comparison_and_previews_agree_with_the_result_after_every_act() {
         [
             "accepted",
             "in doubt",
+            "passed on",
             "ruled",
             "too many ballots",
             "withheld site"
         ]
     );
+}
+
+#[test]
+fn close_names_a_merge_after_a_void_until_the_remaining_precinct_reports_again() {
+    let mut night = RandomNight::new(&format!("{FORM}{CANDIDATES}"), COUNT_ROSTER, 0);
+    let roster = &night.previewed.fixture.night.roster;
+    let units: Vec<Unit> = roster.units().cloned().collect();
+    for (act, position) in [(Act::Report, 0), (Act::Report, 1), (Act::Void, 1)] {
+        night.play(act, &units[position]).unwrap();
+    }
+    let header = night.previewed.gate(Scope::All).header;
+    let text = format!("precinct-tally/roster/v1\n{header}merge B A 80\nreason a test\n");
+    let merge = night
+        .previewed
+        .with_last_seen(Leaf::parse_text(&text).unwrap());
+    night.record(&merge, &two(Role::Registrar)).unwrap();
+    let open_merges = |night: &mut RandomNight| {
+        let close = night.previewed.close_leaf(None);
+        let close = night.previewed.with_last_seen(close);
+        let mut warnings = night.previewed.effect(&close).warnings.into_iter();
+        warnings
+            .find(|it| it.code == "merges_open")
+            .map(|it| it.names)
+    };
+    assert_eq!(open_merges(&mut night).unwrap(), ["Mill -> Library"]);
+    night.is_tied = false;
+    night.play(Act::Recanvass, &units[0]).unwrap();
+    assert_eq!(open_merges(&mut night), None);
 }
 
 struct RandomNight {
@@ -212,8 +251,9 @@ impl RandomNight {
         result.unwrap().unwrap()
     }
 
-    /// Records an act, and checks its preview. `None` if the act does not suit the unit, or is refused.
-    fn play(&mut self, act: Act, unit: &Unit) -> Option<()> {
+    /// Records an act, and checks its preview. Returns whether it has moved a delegate; `None` if the act does not suit
+    /// the unit, or is refused.
+    fn play(&mut self, act: Act, unit: &Unit) -> Option<bool> {
         let unit = self.view().unit(&unit.id).unwrap().unwrap();
         let (leaf, signers) = match act {
             Act::Report | Act::SecondEntry | Act::Recanvass => self.act_with_figures(act, &unit),
@@ -229,20 +269,16 @@ impl RandomNight {
         };
         let newest_leaf = self.view().leaf_to_name(&leaf, &[]).unwrap();
         let leaf = leaf.naming_seen_leaf(&newest_leaf.hash);
-        let has_summaries = !matches!(act, Act::Report | Act::SecondEntry | Act::Withdraw);
-        let preview = has_summaries.then(|| self.previewed.effect(&leaf));
+        let has_preview = !matches!(act, Act::Report | Act::SecondEntry);
+        let preview = has_preview.then(|| self.previewed.effect(&leaf));
+        let before = self.result(Visibility::Everything);
 
-        let note = self.previewed.fixture.sign(&leaf, &signers);
-        let now = UnixMillis::new(1_000 * leaf.header().unwrap().time.get());
-        let size = self.view().tree_size().unwrap();
-        let command = Command::note(now, note.bytes());
-        let (_, changes) = ledger::apply(&self.previewed.state, &command).unwrap();
-        self.previewed.state.absorb(changes);
-        if self.view().tree_size().unwrap() == size {
-            return None;
-        }
+        self.record(&leaf, &signers)?;
         self.history = format!("{}, {act:?} {}", self.history, unit.unit.id);
 
+        let has_moved = preview
+            .as_ref()
+            .is_some_and(|it| self.check_moves(it, &before));
         if let Some(preview) = preview {
             let is_public = matches!(act, Act::Hold | Act::Publish | Act::PublishAll);
             let result = self.result(if is_public {
@@ -256,10 +292,45 @@ impl RandomNight {
                 contests.filter(|it| !is_about_sheet || it.roster.unit(&unit.unit.id).is_some());
             let contests = contests
                 .filter(|it| !matches!(&leaf, Leaf::Ruling(ruling) if ruling.contest != it.id()));
+            let is_unchanged = |it: &ContestResult| {
+                let mut earlier = before.contests();
+                earlier.any(|old| summary::outcome(old) == summary::outcome(it))
+            };
+            let contests = contests.filter(|it| act != Act::Withdraw || !is_unchanged(it));
             let summaries: Vec<_> = contests.map(|it| summary::of_contest(it)).collect();
             assert_eq!(preview.summaries, summaries, "{}", self.history);
         }
-        Some(())
+        Some(has_moved)
+    }
+
+    /// `None` if the act is refused.
+    fn record(&mut self, leaf: &Leaf, signers: &[Person]) -> Option<()> {
+        let note = self.previewed.fixture.sign(leaf, signers);
+        let now = UnixMillis::new(1_000 * leaf.header().unwrap().time.get());
+        let size = self.view().tree_size().unwrap();
+        let command = Command::note(now, note.bytes());
+        let (_, changes) = ledger::apply(&self.previewed.state, &command).unwrap();
+        self.previewed.state.absorb(changes);
+        (self.view().tree_size().unwrap() != size).then_some(())
+    }
+
+    /// The preview has each candidate whose delegates have changed since `before`. Returns whether there is one.
+    fn check_moves(&self, preview: &ActEffect, before: &ElectionResult) -> bool {
+        let after = self.result(Visibility::Everything);
+        let mut moves = Vec::new();
+        for (old, new) in before.contests().zip(after.contests()) {
+            let sides = [old, new].map(|it| it.ranking().and_then(Ranking::counted_delegates));
+            for group in new.contest_rules.groups() {
+                let sides = sides.each_ref().map(Option::as_ref);
+                moves.push(sides.map(|side| side.map_or(0, |it| it.seats_of(&group.id).get())));
+            }
+        }
+        let totals = preview.totals.iter();
+        let named = totals.map(|it| [it.national_before, it.national_after]);
+        let named: Vec<_> = named.filter(|[old, new]| old != new).collect();
+        moves.retain(|[old, new]| old != new);
+        assert_eq!(named, moves, "{}", self.history);
+        !moves.is_empty()
     }
 
     /// Returns the names of the states that it has checked.
