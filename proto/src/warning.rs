@@ -112,6 +112,8 @@ codes! {
     LateReports = "late_reports", Confirm;
     /// `count` precincts have a report that waits for reviewers; the first are in `names`.
     RivalsWaiting = "rivals_waiting", Confirm;
+    /// `count` merged precincts had a report voided, and the one that counts for both is older than the merge; the first are in `names`.
+    MergesOpen = "merges_open", Confirm;
     /// `count` decisions wait for a second reviewer.
     DecisionsWaiting = "decisions_waiting", Confirm;
     /// `count` precincts have an unanswered dispute.

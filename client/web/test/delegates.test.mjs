@@ -56,10 +56,10 @@ const rowsOf = (table) =>
 async function findMergedPrecinct(board) {
   await board.getByRole("searchbox").fill("mill");
   await board.locator(".places li", { hasText: "Merged" }).getByRole("link").click();
-  await sees(board, /merged this precinct into South\. Its votes are counted there\. Reason: no hall/);
+  await sees(board, /merged this precinct into South\. Only that precinct's report counts for both\. Reason: no hall/);
   await hold(board, "precinct-merged");
   await board.getByRole("link", { name: "South" }).click();
-  await sees(board, "This precinct includes Mill.");
+  await sees(board, "Two registrars merged Mill into this precinct.");
   await board.getByRole("link", { name: "All results" }).click();
 }
 

@@ -372,16 +372,23 @@ fn removed_row(
     columns: &[FigureColumn<'_>],
     removed: &RemovedUnit,
 ) -> Vec<String> {
-    let (status, note) = match &removed.merged_into {
+    let (status, mut note) = match &removed.merged_into {
         None => ("Closed", "It did not meet".to_owned()),
         Some(id) => {
             let removed_units = publication.removed_units.iter().map(|it| &it.unit);
             let mut units = publication.roster.units().chain(removed_units);
             let host = units.find(|it| it.id == *id);
             let name = host.map_or(id.as_str(), |it| &it.name);
-            ("Merged", format!("Its votes are counted with {name}"))
+            let note = format!("Only the report of {name} counts for both");
+            ("Merged", note)
         }
     };
+    if removed.has_older_report {
+        note.push_str(". That report is from before the merge");
+    }
+    if removed.is_voided {
+        note.push_str(". Its own report was taken out of the results");
+    }
     let area = area_name(&publication.roster, &publication.rules, &removed.unit);
     let mut cells = vec![
         "Former precinct".to_owned(),

@@ -98,6 +98,7 @@ const fn remedy(code: Code) -> &'static str {
         }
         Code::HidesCertified => "`tally publish --all --lift-holds` makes them certified again",
         Code::MergedAfterReport => "if it lacks that room's figures, its chair must correct it",
+        Code::MergesOpen => "if it does, its chair corrects it, or reviewers use `tally recanvass`",
         Code::NoLeader | Code::DecisionsWaiting => "let reviewers settle them first",
         Code::NoPaper => "docs/paper.md says how to check them",
         Code::PaperUnchecked => "`tally canvass` lists them",

@@ -68,6 +68,8 @@ function List({ totals, changes, cells: most }: { totals: Totals; changes: reado
           const corrected = kind === "correction" && rest.after_call ? "afterCall" : kind;
           const adopted = recount ? "recount" : first ? "counted" : "adopt";
           const [at, what] = [new Date(1000 * time), kind === "adopt" ? adopted : corrected];
+          const merged = rest.merged_into ? words.mergedInto(rest.merged_into) : null;
+          const event = rest.joined_by ? words.joinedBy(rest.joined_by) : (merged ?? words.change[what] ?? what);
           const isLate = totals.certified !== null && leaf > totals.certified.leaf;
           const figures = cells.slice(0, most).map(({ column, group, before, after }) => {
             const cell = [groupOf(group), columnOf(column)].filter(Boolean).join(", ");
@@ -78,7 +80,7 @@ function List({ totals, changes, cells: most }: { totals: Totals; changes: reado
               <small>
                 {[`${minute(at)}, ${day(at)}`, county, isLate && words.afterCertifying].filter(Boolean).join(" · ")}
               </small>
-              <NameLink href={addressOfUnit(unit)} name={name} /> {words.change[what] ?? what}. {figures.join(" ")}
+              <NameLink href={addressOfUnit(unit)} name={name} /> {event}. {figures.join(" ")}
               {cells.length > most && ` ${words.moreCells(cells.length - most)}`}{" "}
               {moves && <b>{withFullStops(toldOf({ headline: [moves] }, totals.groups).sentences)} </b>}
               {reason && (

@@ -97,7 +97,7 @@ export function PrecinctPage({ id, own, totals }: { id: string; own: number | un
   );
 }
 
-/** A void, a closing or a merge, with its time, its reason, and where the votes went. */
+/** A void, a closing or a merge, with its time, its reason, and which report counts. */
 function Act({ act }: { act: NonNullable<Precinct["acts"]>[number] }) {
   const [start, end] = (storyWords.acts[act.kind] ?? act.kind).split("@");
   const at = new Date(1000 * act.time);
@@ -106,7 +106,8 @@ function Act({ act }: { act: NonNullable<Precinct["acts"]>[number] }) {
     <div class="wait">
       {start}
       {act.other_id !== null && <NameLink href={addressOfUnit(act.other_id)} name={act.other_name ?? act.other_id} />}
-      {end}{" "}
+      {end} {act.older_report && `${storyWords.olderReport} `}
+      {act.other_voided && `${storyWords.otherVoided} `}
       {act.reason === null ? storyWords.reasonWithheld : [`${storyWords.reason} `, <q key="reason">{act.reason}</q>]}
       <div class="notes">{`${day(at)}, ${minute(at)}`}</div>
       {rules !== null && act.cells.length > 0 && (

@@ -64,7 +64,7 @@ export function Race({ totals, area, choice }: { totals: Totals; area: Area; cho
           totals.room.map(({ name, value, impossible: part }) => (
             <p key={name}>
               {label(name)}: <b>{count(value)}</b>
-              {impossible > 0 && `† ${words.ofThemImpossible(count(part))}`}
+              {part > 0 && `† ${words.ofThemImpossible(count(part))}`}
             </p>
           ))}
         {isWhole && totals.not_met && <p>{`${outcomeWords.notMet}: ${count(totals.not_met)}`}</p>}

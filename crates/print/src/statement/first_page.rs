@@ -194,17 +194,9 @@ pub(crate) fn unchecked_precincts(
         names.entry(label).or_default().push(source.unit_name(unit));
     }
     for removed in source.result.removed_units() {
-        let (label, name) = match &removed.merged_into {
-            None => ("Did not meet", source.unit_name(&removed.unit)),
-            Some(target) => (
-                "Met with another",
-                format!(
-                    "{} (with {})",
-                    source.unit_name(&removed.unit),
-                    source.unit_name_by_id(target)?
-                ),
-            ),
-        };
+        let label = removed.merged_into.as_ref();
+        let label = label.map_or("Did not meet", |_| "Merged");
+        let name = removed_unit_text(source, removed)?;
         names.entry(label).or_default().push(name);
     }
     for (unit, reason) in source.view.unsettled_units()? {
@@ -221,4 +213,23 @@ pub(crate) fn unchecked_precincts(
         (format!("{label}: {count}"), names.join("; "))
     });
     Ok(labelled_section("Precincts that are missing or not checked", rows).into())
+}
+
+/// The name of a closed or merged precinct, and what the log knows of its votes.
+fn removed_unit_text(
+    source: &StatementFacts<'_, impl Tables>,
+    removed: &ledger::RemovedUnit,
+) -> Result<String, Fault> {
+    let mut parts = vec![source.unit_name(&removed.unit)];
+    if let Some(host) = &removed.merged_into {
+        let host = source.unit_name_by_id(host)?;
+        parts.push(format!("only the report of {host} counts for both"));
+    }
+    if removed.has_older_report {
+        parts.push("that report is from before the merge".to_owned());
+    }
+    if removed.is_voided {
+        parts.push("its own report was voided".to_owned());
+    }
+    Ok(parts.join(" – "))
 }

@@ -4,12 +4,13 @@ use std::collections::BTreeMap;
 use std::sync::Arc;
 
 use caucus::{Difference, ElectionRules, GroupId, Roster, SheetRules, Standing, UnitId, Worksheet};
-use ledger::{Fault, Head, Release, Tables, UnitChange, UnitEvent, View};
+use ledger::{Fault, Head, Release, RosterStatus, Tables, UnitChange, UnitEvent, View};
 use serde::Serialize;
 use tlog::LeafIndex;
 
 use super::contests::concerns_contest;
 use super::edits::{self, ListedEdit};
+use super::story::merge_partner;
 use crate::announcement::Sentence;
 use crate::feed::ChangeKind;
 use crate::{Summary, Visibility};
@@ -84,6 +85,12 @@ pub struct Change {
     /// True for `held` if the unit is no longer under review; absent otherwise.
     #[serde(skip_serializing_if = "std::ops::Not::not")]
     settled: bool,
+    /// For `roster`: the name of the unit that was merged into this one; absent otherwise.
+    #[serde(skip_serializing_if = "Option::is_none")]
+    joined_by: Option<String>,
+    /// For `roster`: the name of the unit into which this one was merged; absent otherwise.
+    #[serde(skip_serializing_if = "Option::is_none")]
+    merged_into: Option<String>,
     /// The reason in the words of the person who decided it.
     #[serde(skip_serializing_if = "Option::is_none")]
     reason: Option<String>,
@@ -215,8 +222,18 @@ impl RecordedChange {
         let reason =
             (self.is_about_this_unit && may_show).then(|| view.public_reason_of(self.leaf));
         let reason = reason.transpose()?.flatten();
+        let is_roster_change = self.kind == ChangeKind::Roster;
+        let partner = is_roster_change.then(|| merge_partner(view, self.leaf, &self.unit));
+        let (joined_by, merged_into) = match partner.transpose()?.flatten() {
+            Some(it) if matches!(it.roster_status, RosterStatus::Merged { by, .. } if by == self.leaf) => {
+                (Some(it.unit.name), None)
+            }
+            partner => (None, partner.map(|it| it.unit.name)),
+        };
         let cells = self.cells.iter();
         Ok(Change {
+            joined_by,
+            merged_into,
             leaf: self.leaf.get(),
             time: self.time,
             unit: self.unit.to_string(),

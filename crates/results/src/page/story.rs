@@ -76,6 +76,12 @@ pub(super) struct UnitAct {
     /// In a merge: the id of the other unit.
     other_id: Option<String>,
     other_name: Option<String>,
+    /// True in a merge if the report that counts for both units is from before it; absent otherwise.
+    #[serde(skip_serializing_if = "std::ops::Not::not")]
+    older_report: bool,
+    /// True for `joined` if a report of the other unit was voided; absent otherwise.
+    #[serde(skip_serializing_if = "std::ops::Not::not")]
+    other_voided: bool,
     /// The figures that a void took out of the published totals. Empty if they may not be shown.
     cells: Vec<StoryCell>,
     /// The text of the rule file that names these cells. Null without any.
@@ -121,11 +127,21 @@ impl UnitAct {
             let reason = view.public_reason_of(index)?.filter(|_| !is_hidden);
             let was_shown = is_void && shown_since.is_some_and(|it| it.leaf.index < index);
             let figures = view.figures_of_optional(own_change.before.head.filter(|_| was_shown))?;
+            let other_id = other.as_ref().map(|it| &it.unit.id);
+            let (host, joined_unit) = if event == UnitEvent::Joined {
+                (Some(&unit_view.unit.id), other_id)
+            } else {
+                (other_id, None)
+            };
             acts.push(Self {
                 kind,
+                older_report: host.map_or(Ok(false), |id| view.has_report_before(id, index))?,
+                other_voided: joined_unit.map_or(Ok(false), |id| {
+                    view.voided_units().map(|it| it.contains(id))
+                })?,
                 time: change.signed_at.unwrap_or_default().get(),
                 reason: reason.map(|it| it.to_string()),
-                other_id: other.as_ref().map(|it| it.unit.id.to_string()),
+                other_id: other_id.map(ToString::to_string),
                 other_name: other.map(|it| it.unit.name),
                 rules: figures.is_some().then(|| rules.to_string()),
                 cells: figures.map_or_default(|it| voided_cells(rules, &it)),
@@ -136,7 +152,7 @@ impl UnitAct {
 }
 
 /// The other unit, if this leaf merges two.
-fn merge_partner<T: Tables>(
+pub(super) fn merge_partner<T: Tables>(
     view: &View<'_, T>,
     index: LeafIndex,
     id: &UnitId,

@@ -151,13 +151,36 @@ fn lists_name_voided_closed_and_merged_precincts() {
     let file = poll.file(Download::Press);
     for row in [
         "\nPrecinct,Polk,Polk 1,Not reported,0,1,,,,,Its report was taken out of the results,",
-        "\nFormer precinct,Doña Ana,Precinct 1-2,Closed,,,,,,,It did not meet,",
-        "\nFormer precinct,Polk,Polk 2,Merged,,,,,,,Its votes are counted with Polk 1,",
+        "\nFormer precinct,Doña Ana,Precinct 1-2,Closed,,,,,,,It did not meet. Its own report was taken out of the results,",
+        "\nFormer precinct,Polk,Polk 2,Merged,,,,,,,Only the report of Polk 1 counts for both,",
     ] {
         assert!(file.contains(row), "{row} in {file}");
     }
     poll.adopt("p1", poll.sheet(12, [7, 5, 0]));
     assert_eq!(voided(&poll), json!([]));
+}
+
+#[test]
+fn merge_after_a_void_says_that_the_remaining_report_is_older() {
+    let mut poll = Poll::new();
+    poll.report("p2", 9, [4, 5, 0]);
+    poll.void("p2");
+    let merge = RosterEdit::Merge {
+        from: unit_id("p2"),
+        into: unit_id("p1"),
+        delegates: Delegates::ZERO,
+    };
+    change_roster(&mut poll, merge);
+    let facts = |poll: &Poll| act(poll, "p1", ["older_report", "other_voided"]);
+    assert_eq!(facts(&poll), json!([true, true]));
+    assert_eq!(page(&poll, "p2")["acts"][1]["older_report"], true);
+    let note = "for both. That report is from before the merge. Its own report was taken out";
+    assert!(poll.file(Download::Press).contains(note));
+
+    poll.report("p1", 21, [11, 10, 0]);
+    assert_eq!(facts(&poll), json!([null, true]));
+    let note = "for both. Its own report was taken out";
+    assert!(poll.file(Download::Press).contains(note));
 }
 
 #[test]

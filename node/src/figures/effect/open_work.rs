@@ -42,6 +42,7 @@ impl<T: Tables> WarningList<'_, T> {
         if closes {
             self.check_open_outcomes()?;
             self.check_late_reports()?;
+            self.check_merges()?;
             self.check_headquarters()?;
         } else if self.ends_embargo() {
             self.add_review_warning(night_state.under_review);
@@ -150,6 +151,19 @@ impl<T: Tables> WarningList<'_, T> {
         let names = units.map(|unit| unit.name.clone()).collect();
         let text = "the figures that count for these precincts came or were chosen after the night was closed, and may have changed the outcome";
         self.add_counted_list(Code::LateReports, names, text);
+        Ok(())
+    }
+
+    fn check_merges(&mut self) -> Result<(), Fault> {
+        let roster = self.view().shared_roster()?;
+        let units = self.view().removed_units()?.into_iter();
+        let open_merges = units.filter(|it| it.is_voided && it.has_older_report);
+        let names = open_merges.filter_map(|it| {
+            let host = scope_name(roster.as_deref(), &Scope::Unit(it.merged_into?));
+            Some(format!("{} -> {host}", it.unit.name))
+        });
+        let text = "these precincts were merged after their reports were voided; the report that counts for both is from before the merge, and may lack their votes";
+        self.add_counted_list(Code::MergesOpen, names.collect(), text);
         Ok(())
     }
 

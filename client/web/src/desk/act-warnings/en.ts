@@ -49,6 +49,8 @@ export const en = {
     hides_certified: (_: Values) =>
       "The results are certified. While any are left out, the results page calls them unofficial.",
     merged_after_report: ({ names }: Values) => `${names} has reported already; its report will stand for both.`,
+    merges_open: ({ count, names }: Values) =>
+      `Precincts that were merged after their reports were voided: ${count} (${names}). The report that counts for both is from before the merge, and may lack their votes.`,
     no_leader: ({ names }: Values) =>
       `The figures of ${names} cannot be right. Where they decide, the statement will name no leader.`,
     paper_unchecked: ({ count }: Values) => `${one(count, "precinct is", "precincts are")} not confirmed by paper yet.`,

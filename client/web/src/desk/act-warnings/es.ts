@@ -49,6 +49,8 @@ export const es: typeof en = {
     hides_certified: () =>
       "Los resultados están certificados. Mientras alguno quede fuera, la página de resultados los llama no oficiales.",
     merged_after_report: ({ names }) => `${names} ya ha reportado; su reporte valdrá para los dos.`,
+    merges_open: ({ count, names }) =>
+      `Precintos fusionados tras anularse su reporte: ${count} (${names}). El reporte que cuenta para los dos es anterior a la fusión, y pueden faltarle sus votos.`,
     no_leader: ({ names }) =>
       `Las cifras de ${names} no pueden ser correctas. Donde sean decisivas, el acta no dirá quién va primero.`,
     paper_unchecked: ({ count }) =>

@@ -152,6 +152,8 @@ export const en = {
     withheld: "was left out of the totals by the publishers",
     roster: "was changed in the list of precincts",
   }),
+  joinedBy: (name: string) => `had ${name} merged into it`,
+  mergedInto: (name: string) => `was merged into ${name}`,
   mark: table({
     corrected: "corrected",
     disputed: "disputed",

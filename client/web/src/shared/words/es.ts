@@ -151,6 +151,8 @@ export const es: Words = {
     withheld: "quedó fuera de los totales por decisión de los editores",
     roster: "cambió en la lista de precintos",
   },
+  joinedBy: (name) => `recibió por fusión a ${name}`,
+  mergedInto: (name) => `se fusionó con ${name}`,
   mark: {
     corrected: "corregido",
     disputed: "impugnado",
