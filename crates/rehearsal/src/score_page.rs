@@ -310,14 +310,17 @@ impl ScorePage<'_> {
 
     fn rows(&self) -> Vec<Vec<String>> {
         let dash = || "-".to_owned();
-        let minutes = |seconds: u64| format!("{} min", seconds.div_ceil(60).max(1));
+        let duration = |seconds: u64| match seconds {
+            ..120 => format!("{seconds} s"),
+            _ => format!("{} min", seconds.div_ceil(60)),
+        };
         let rows = self.score.kinds.iter().map(|row| {
             vec![
                 task_label(row.kind).to_owned(),
                 row.planted.to_string(),
                 row.flagged.map_or_else(dash, |flagged| flagged.to_string()),
                 row.repaired.to_string(),
-                row.median_seconds.map_or_else(dash, minutes),
+                row.median_seconds.map_or_else(dash, duration),
             ]
         });
         rows.collect()
