@@ -389,6 +389,9 @@ fn removed_row(
     if removed.is_voided {
         note.push_str(". Its own report was taken out of the results");
     }
+    if removed.may_be_uncounted() {
+        note.push_str(". The totals may lack its votes");
+    }
     let area = area_name(&publication.roster, &publication.rules, &removed.unit);
     let mut cells = vec![
         "Former precinct".to_owned(),

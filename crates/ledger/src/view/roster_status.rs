@@ -31,6 +31,13 @@ pub struct RemovedUnit {
     pub is_voided: bool,
 }
 
+impl RemovedUnit {
+    /// Whether it had a report of its own, and nobody has reported for both since the merge.
+    pub const fn may_be_uncounted(&self) -> bool {
+        self.is_voided && self.has_older_report
+    }
+}
+
 impl<T: Tables> View<'_, T> {
     /// The closed and merged units of the whole election, ascending by id.
     pub fn removed_units(&self) -> Result<Vec<RemovedUnit>, Fault> {

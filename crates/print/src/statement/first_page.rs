@@ -109,6 +109,12 @@ fn precincts_text(summary: &Summary) -> String {
     let [closed_count, withheld_count] = [summary.closed_units().count(), withheld.count()]
         .map(|it| u64::try_from(it).unwrap_or(u64::MAX));
     sentences.extend(nonzero(closed_count).map(|it| format!("Another {it} did not meet")));
+    for removed in summary.removed_units().filter(|it| it.may_be_uncounted()) {
+        sentences.push(format!(
+            "The totals may lack the votes of {}: its report was voided, and the one that counts for it is from before its merge",
+            removed.unit.name
+        ));
+    }
     let impossible = nonzero(all.impossible);
     sentences.extend(impossible.map(|it| format!("The figures of {it} of them cannot be right")));
     sentences.extend(

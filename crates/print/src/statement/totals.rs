@@ -192,27 +192,36 @@ fn has_districts(rules: &ContestRules) -> bool {
 
 /// A row for each part, and a column for each candidate who has a delegate.
 fn overview_tables(ranking: &Ranking, parts: &[DelegatePart]) -> Vec<Block> {
+    // A cell is a number of delegates, and whether those that are being checked could raise it.
     let seats_of = |line: &Line, part: &DelegatePart| {
         let own_line = part.lines.iter().find(|it| it.group == line.group.as_str());
-        own_line.and_then(|it| it.delegates).unwrap_or_default()
+        let can_rise = part.being_checked > 0 && own_line.is_some_and(|it| it.can_rise);
+        (own_line.and_then(|it| it.delegates).unwrap_or(0), can_rise)
     };
     let column =
-        |count: &dyn Fn(&DelegatePart) -> u64| -> Vec<u64> { parts.iter().map(count).collect() };
+        |cell: &dyn Fn(&DelegatePart) -> (u64, bool)| Vec::from_iter(parts.iter().map(cell));
     let lines = ranking.lines().iter();
     let mut columns: Vec<_> = lines
         .map(|line| (line_name(line), column(&|it| seats_of(line, it))))
         .collect();
-    columns.push(("Open".to_owned(), column(&|it| it.open)));
-    columns.push(("Being checked".to_owned(), column(&|it| it.being_checked)));
-    columns.push(("All".to_owned(), column(&|it| it.seats)));
-    columns.retain(|(_, counts)| counts.iter().any(|it| *it > 0));
-    let (headings, counts): (Vec<String>, Vec<Vec<u64>>) = columns.into_iter().unzip();
+    columns.push(("Open".to_owned(), column(&|it| (it.open, false))));
+    columns.push((
+        "Being checked".to_owned(),
+        column(&|it| (it.being_checked, false)),
+    ));
+    columns.push(("All".to_owned(), column(&|it| (it.seats, false))));
+    columns.retain(|(_, cells)| cells.iter().any(|(count, _)| *count > 0));
+    let (headings, columns): (Vec<String>, Vec<Vec<_>>) = columns.into_iter().unzip();
     let names: Vec<String> = parts.iter().map(|it| it.part.name()).collect();
     let rows = names.iter().enumerate().map(|(index, name)| {
-        let cells = counts.iter().filter_map(|it| it.get(index));
-        (false, name, cells.map(u64::to_string).collect())
+        let cells = columns.iter().filter_map(|it| it.get(index));
+        let cells = cells.map(|(count, can_rise)| caucus::delegate_count(*count, *can_rise));
+        (false, name, cells.collect())
     });
-    let sums = counts.iter().map(|it| it.iter().sum::<u64>().to_string());
+    let sums = columns.iter().map(|cells| {
+        let sum = cells.iter().map(|(count, _)| count).sum();
+        caucus::delegate_count(sum, cells.iter().any(|(_, can_rise)| *can_rise))
+    });
     let total_name = "Total".to_owned();
     let rows: Vec<_> = rows.chain([(true, &total_name, sums.collect())]).collect();
     split_tables("Delegates", &headings, &rows)

@@ -157,7 +157,7 @@ impl<T: Tables> WarningList<'_, T> {
     fn check_merges(&mut self) -> Result<(), Fault> {
         let roster = self.view().shared_roster()?;
         let units = self.view().removed_units()?.into_iter();
-        let open_merges = units.filter(|it| it.is_voided && it.has_older_report);
+        let open_merges = units.filter(ledger::RemovedUnit::may_be_uncounted);
         let names = open_merges.filter_map(|it| {
             let host = scope_name(roster.as_deref(), &Scope::Unit(it.merged_into?));
             Some(format!("{} -> {host}", it.unit.name))
