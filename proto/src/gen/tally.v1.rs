@@ -2653,6 +2653,9 @@ pub struct TotalEffect {
     pub national_before: u64,
     #[prost(uint64, tag = "5")]
     pub national_after: u64,
+    /// Whether these delegates count sheets that cannot be right, before or after. The results hold some of them back.
+    #[prost(bool, tag = "6")]
+    pub counts_doubtful_sheets: bool,
 }
 /// The names of the leading groups before and after an act; several in a tie. With several seats or a threshold, those
 /// of the groups whose seats change, with `(tied)`, `(enough)` or `(not enough)` behind them.

@@ -136,6 +136,9 @@ fn total_row(total: &v1::TotalEffect) -> String {
     let earlier = earlier.unwrap_or_default();
     let national = match (total.national_before, total.national_after) {
         (before, after) if before == after => String::new(),
+        (before, after) if total.counts_doubtful_sheets => format!(
+            "; national delegates {after} instead of {before}, if figures that cannot be right counted too"
+        ),
         (before, after) => format!("; national delegates {after} instead of {before}"),
     };
     row("total", format!("{name} {after}{earlier}{national}"))

@@ -62,6 +62,7 @@ pub(super) fn add_contests(effect: &mut ActEffect, [before, after]: &[ElectionRe
                 .map(|(_, it)| TotalEffect {
                     national_before: 0,
                     national_after: 0,
+                    counts_doubtful_sheets: false,
                     ..it
                 }),
         );
@@ -86,6 +87,9 @@ fn totals_of<'r>(
             it.ranking().and_then(Ranking::counted_delegates),
         )
     });
+    let counts_doubtful_sheets = sides
+        .iter()
+        .any(|(ranking, counted)| ranking.and_then(Ranking::delegates) != counted.as_ref());
     let lines = new.ranking().into_iter().flat_map(Ranking::lines);
     let totals = lines.map(|line| {
         let [(before, national_before), (after, national_after)] =
@@ -107,6 +111,7 @@ fn totals_of<'r>(
             after,
             national_before,
             national_after,
+            counts_doubtful_sheets,
         };
         (line, total)
     });

@@ -134,6 +134,7 @@ function OnTotals({ reviewed: { rules, place }, effect, hasNewFigures }: OnTotal
   const national = totals.flatMap(({ name, national_before: before, national_after: after }) =>
     before === after ? [] : say.nationalChanges(name, before, after),
   );
+  if (national.length > 0 && totals.some((total) => total.counts_doubtful_sheets)) national.push(say.countsDoubtful);
   return (
     <section class="effect">
       <h3>{say.onTotals}</h3>

@@ -330,6 +330,16 @@ impl RandomNight {
         let named: Vec<_> = named.filter(|[old, new]| old != new).collect();
         moves.retain(|[old, new]| old != new);
         assert_eq!(named, moves, "{}", self.history);
+        let contests = before.contests().chain(after.contests());
+        let mut delegates = contests.filter_map(|it| it.ranking()?.delegates());
+        if !named.is_empty() && delegates.any(|it| it.seats_in_doubt().get() > 0) {
+            let mut totals = preview.totals.iter();
+            assert!(
+                totals.any(|it| it.counts_doubtful_sheets),
+                "{}",
+                self.history
+            );
+        }
         !moves.is_empty()
     }
 
