@@ -74,6 +74,10 @@ pub(crate) fn change_lines(leaf: &Leaf, answer: &ActEffect, wording: &Wording) -
     }
     rows.extend(unit_rows(answer, wording));
     rows.extend(answer.totals.iter().map(total_row));
+    if answer.totals.iter().any(|it| it.counts_doubtful_sheets) {
+        let text = "the numbers above include a sheet that cannot be right for as long as it counts; the headline has the delegates that stand";
+        rows.push(row("in doubt", text));
+    }
     // Headlines say who leads after a publisher's act. Other signers also read who led before.
     let leads = answer.leads.iter().filter(|_| !is_publish_or_hold);
     let changed_leads = leads.filter(|lead| lead.before != lead.after);
@@ -136,9 +140,6 @@ fn total_row(total: &v1::TotalEffect) -> String {
     let earlier = earlier.unwrap_or_default();
     let national = match (total.national_before, total.national_after) {
         (before, after) if before == after => String::new(),
-        (before, after) if total.counts_doubtful_sheets => format!(
-            "; national delegates {after} instead of {before}, if figures that cannot be right counted too"
-        ),
         (before, after) => format!("; national delegates {after} instead of {before}"),
     };
     row("total", format!("{name} {after}{earlier}{national}"))
