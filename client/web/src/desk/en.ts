@@ -563,7 +563,8 @@ export const en = {
   nothingToCorrect: "Nothing to correct",
   totalChanges: (name: string, before: string, after: string, isAward: boolean) =>
     `${name}: ${before} → ${after} ${isAward ? "state delegates" : "votes"}`,
-  countsDoubtful: "These numbers also count figures that cannot be right. The results hold back the delegates in doubt.",
+  countsDoubtful:
+    "These numbers also count figures that cannot be right. The results hold back the delegates in doubt.",
   nationalChanges: (name: string, before: number, after: number) =>
     `National delegates of ${name}: ${after} instead of ${before}.`,
   leadChanges: (area: string, before: string, after: string) =>

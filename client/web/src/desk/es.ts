@@ -560,7 +560,8 @@ export const es: DeskWords = {
   nothingToCorrect: "Nada que corregir",
   totalChanges: (name, before, after, isAward) =>
     `${name}: ${before} → ${after} ${isAward ? "delegados estatales" : "votos"}`,
-  countsDoubtful: "Estos números también cuentan cifras que no pueden ser correctas. Los resultados retienen los delegados en duda.",
+  countsDoubtful:
+    "Estos números también cuentan cifras que no pueden ser correctas. Los resultados retienen los delegados en duda.",
   nationalChanges: (name, before, after) => `Delegados nacionales de ${name}: ${after} en lugar de ${before}.`,
   leadChanges: (area, before, after) =>
     `${area === "" ? "Cambia el desenlace" : `Cambia quién va primero en ${area}`}: ${after} en lugar de ${before}.`,
