@@ -23,7 +23,7 @@ const MAX_PRECINCTS: usize = 100;
 const DELEGATE_LEGEND: &str = "A number of delegates with + can rise, and ? is not known yet";
 
 /// A row of a table by county or by precinct.
-struct Place {
+struct AreaSums {
     name: String,
     /// Empty if it has no report.
     sums: Vec<ResultRow>,
@@ -322,7 +322,7 @@ fn precincts(
     contest: &ContestResult,
     sheets: &BTreeMap<&UnitId, &Figures>,
     contradicted_units: &BTreeSet<&UnitId>,
-) -> Vec<Place> {
+) -> Vec<AreaSums> {
     let names_districts = has_districts(&contest.contest_rules);
     let mut by_district: BTreeMap<_, Vec<PrecinctState<'_>>> = BTreeMap::new();
     for precinct in contest.precincts() {
@@ -342,7 +342,7 @@ fn precincts(
                 ""
             };
             let mark = impossible_mark(precinct.is_impossible);
-            places.push(Place {
+            places.push(AreaSums {
                 name: format!("{name}{suffix}{asterisk}{mark}"),
                 sums: sheets
                     .get(id)
@@ -353,7 +353,7 @@ fn precincts(
         if let Some(id) = district {
             let sums = contest.sums(Basis::Reported).districts.get(id);
             let mark = impossible_mark(precincts.iter().any(|it| it.is_impossible));
-            places.push(Place {
+            places.push(AreaSums {
                 name: format!("District {id}{mark}"),
                 sums: sums.cloned().unwrap_or_default(),
                 is_total: true,
@@ -369,11 +369,11 @@ const fn impossible_mark(is_impossible: bool) -> &'static str {
 }
 
 /// A table for each figure of a caucus, or one for the result of a count, with a row for each place and the total.
-fn place_tables(noun: &str, contest: &Contest, mut places: Vec<Place>) -> Vec<Block> {
+fn place_tables(noun: &str, contest: &Contest, mut places: Vec<AreaSums>) -> Vec<Block> {
     let rules = &*contest.result.contest_rules;
     let lines = contest.announcement.ranking.lines();
     let mark = impossible_mark(contest.result.progress.impossible > 0);
-    places.push(Place {
+    places.push(AreaSums {
         name: format!("Total{mark}"),
         sums: contest.result.sums(Basis::Reported).statewide.clone(),
         is_total: true,
@@ -450,7 +450,7 @@ fn rows_of(rules: &SheetRules, figures: &Figures) -> Vec<ResultRow> {
 }
 
 /// Each county and pool that has a precinct.
-fn counties(contest: &ContestResult) -> Vec<Place> {
+fn counties(contest: &ContestResult) -> Vec<AreaSums> {
     let roster = &contest.roster;
     let results = contest.sums(Basis::Reported);
     let mut has_impossible: BTreeMap<&str, bool> = BTreeMap::new();
@@ -463,7 +463,7 @@ fn counties(contest: &ContestResult) -> Vec<Place> {
     let pools = contest.rules.pools().iter();
     let pools = pools.map(|it| (it.id.as_str(), &it.name, results.pools.get(&it.id)));
     let places = counties.chain(pools).filter_map(|(id, name, sums)| {
-        Some(Place {
+        Some(AreaSums {
             name: format!("{name}{}", impossible_mark(*has_impossible.get(id)?)),
             sums: sums.cloned().unwrap_or_default(),
             is_total: false,
