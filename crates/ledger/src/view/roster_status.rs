@@ -32,7 +32,7 @@ pub struct RemovedUnit {
 }
 
 impl RemovedUnit {
-    /// Whether it had a report of its own, and nobody has reported for both since the merge.
+    /// Whether the totals may lack this unit's votes: its report was voided, and the one that counts is older than the merge.
     pub const fn may_be_uncounted(&self) -> bool {
         self.is_voided && self.has_older_report
     }

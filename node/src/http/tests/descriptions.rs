@@ -312,7 +312,7 @@ fn previews() -> Vec<Description> {
                 "The text of the act, without signatures; by default none",
             )
             .query("named", Flag, NAMED_HELP)
-            .query("new", Flag, "true: nobody has signed the act yet")
+            .query("new", Flag, "true: the act has no signature yet")
             .returns_json("ActEffect"),
         Description::of("/v1/headquarters/totals")
             .summary("The totals in the log that publishers can certify")
